@@ -2,6 +2,7 @@ using FastLog.Configs;
 using FastLog.Metadata.Control;
 using FastLog.Network;
 using FastLog.Platform;
+using FastLog.Replication.Context;
 using FastLog.Replication.Partitions;
 using FastLog.Replication.Repair;
 using Microsoft.Extensions.Logging;
@@ -87,7 +88,7 @@ internal sealed class BrokerReplication : IAsyncDisposable
 
     /// <summary>Replicas that this broker does not lead and that nobody fetches for.</summary>
     public int UnfetchedCount =>
-        _replicas.Replicas.Count(replica => replica is { Leading: null, Following: not { Fetcher: not null } });
+        _replicas.Replicas.Count(replica => replica is { Leading: null, Following: not { IsFetched: true } });
 
     /// <summary>Ends it; the registry is to be closed after.</summary>
     public async ValueTask DisposeAsync()

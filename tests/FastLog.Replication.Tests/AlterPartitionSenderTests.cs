@@ -2,7 +2,7 @@ using FastLog.Metadata.Control;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
-using FastLog.Replication.Partitions;
+using FastLog.Replication.Context;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FastLog.Replication.Tests;
@@ -14,15 +14,12 @@ public sealed class AlterPartitionSenderTests
     [InlineData(8, 7)]
     public void Of_two_changes_that_wait_the_later_one_is_sent(int firstEpoch, int secondEpoch)
     {
-        using var test = new TestPartition();
-        var replica = test.Partition.Replica;
         var (controller, background) = (new SilentController(), new HeldWork());
         using var sender = new AlterPartitionSender(
             nodeId: 1, () => 1, controller, new ManualClock(), NullLogger.Instance, background);
 
-        // No answer comes, so no leader is needed to hear it.
-        sender.Submit(null!, replica, new IsrChange(0, firstEpoch, [], IsExpansion: true));
-        sender.Submit(null!, replica, new IsrChange(0, secondEpoch, [], IsExpansion: true));
+        sender.Submit(new Leader(Index: 0), new IsrChange(0, firstEpoch, [], IsExpansion: true));
+        sender.Submit(new Leader(Index: 0), new IsrChange(0, secondEpoch, [], IsExpansion: true));
         _ = background.Work!();
 
         Assert.Equal(8, controller.Asked!.Topics[0].Partitions[0].PartitionEpoch);
@@ -31,21 +28,27 @@ public sealed class AlterPartitionSenderTests
     [Fact]
     public void A_request_has_the_thousand_changes_that_waited_longest()
     {
-        using var test = new TestPartition();
-        var like = test.Partition.Replica;
         var (controller, background) = (new SilentController(), new HeldWork());
         using var sender = new AlterPartitionSender(
             nodeId: 1, () => 1, controller, new ManualClock(), NullLogger.Instance, background);
 
         for (var index = 0; index < 1500; index++)
         {
-            var replica = new Replica("t", like.TopicId, index, like.Log, like.Image, like.Settings);
-            sender.Submit(null!, replica, new IsrChange(0, 1, [], IsExpansion: true));
+            sender.Submit(new Leader(index), new IsrChange(0, 1, [], IsExpansion: true));
         }
 
         _ = background.Work!();
 
         Assert.Equal(Enumerable.Range(0, 1000), controller.Asked!.Topics[0].Partitions.Select(p => p.PartitionIndex));
+    }
+
+    private sealed record Leader(int Index) : IIsrProposer
+    {
+        public Guid TopicId => Guid.AllBitsSet;
+
+        public int EpochOf(long offset) => 0;
+
+        public bool OnAnswer(IsrChange change, in IsrAnswer answer) => false;
     }
 
     private sealed class HeldWork : BackgroundWork

@@ -5,6 +5,7 @@ using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
+using FastLog.Replication.Context;
 using FastLog.Replication.Partitions;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -97,7 +98,7 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
 
         // So the fetcher does after an append that failed.
         var barrier = new CommitBarrier(BackgroundWork.OnPool);
-        barrier.Add(follower.Partition, _log.LogEndOffset);
+        barrier.Add(follower, _log.LogEndOffset);
 
         Assert.Equal(1_000, _log.LogEndOffset);
         Assert.True(barrier.WhenCommitted().IsCompleted);
@@ -271,7 +272,7 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
         var follower = Follow();
         _log.Listener = null;
         var barrier = new CommitBarrier(BackgroundWork.OnPool);
-        barrier.Add(follower.Partition, endOffset: 30);
+        barrier.Add(follower, endOffset: 30);
         var sync = barrier.WhenCommitted();
         await HaveThreeBatchesAsync();
         Assert.False(sync.IsCompleted);
@@ -309,7 +310,7 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
 
         replica.Update(replica.Image with { LeaderEpoch = leaderEpoch });
 
-        Assert.Equal(isStalled, replica.State == ReplicaState.Waiting);
+        Assert.Equal(isStalled, replica.Condition.State == ReplicaState.Waiting);
     }
 
     private static byte[] Batches(int[] epochs) =>

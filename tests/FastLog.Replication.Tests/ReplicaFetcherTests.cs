@@ -8,6 +8,7 @@ using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
+using FastLog.Replication.Context;
 using FastLog.Replication.Partitions;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging.Abstractions;

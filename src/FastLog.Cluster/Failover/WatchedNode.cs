@@ -7,6 +7,7 @@ using FastLog.Network;
 using FastLog.Platform;
 using FastLog.Records;
 using FastLog.Replication;
+using FastLog.Replication.Partitions;
 using FastLog.Security.Connecting;
 using Microsoft.Extensions.Logging;
 

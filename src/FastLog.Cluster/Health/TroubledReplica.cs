@@ -16,7 +16,7 @@ public sealed record TroubledReplica(TopicPartition Partition, LogEnd Floor)
     /// <summary>Whether its leader lacks records that are committed here.</summary>
     public bool RefusesLeader { get; init; }
 
-    /// <summary>Where its log ends; <see cref="LogEnd.None"/> when it cannot be read.</summary>
+    /// <summary>Where its trusted records end; <see cref="LogEnd.None"/> when it cannot be read.</summary>
     public LogEnd End { get; init; } = LogEnd.None;
 
     /// <summary>What it knows to be committed; -1 when its log cannot be read.</summary>
@@ -59,13 +59,10 @@ public sealed record TroubledReplica(TopicPartition Partition, LogEnd Floor)
     {
         if (replicas.DirectoryOf(partition) == DirectoryIds.Lost)
         {
-            var remains = replicas.RemainsOf(partition);
-            return new(partition, image.Succession.Floor)
-            {
-                IsDamaged = true,
-                End = remains is { } left ? new(left.LastEpoch, left.TrustedEnd) : LogEnd.None,
-                HighWatermark = remains?.PromisedEnd ?? -1,
-            };
+            var damaged = new TroubledReplica(partition, image.Succession.Floor) { IsDamaged = true };
+            return replicas.ConditionOf(partition) is { IsLost: true } remains
+                ? damaged with { End = remains.TrustedEnd, HighWatermark = remains.CommittedEnd }
+                : damaged;
         }
 
         if (replicas.FindReplica(partition) is not { Following: { Partition.Failure: ErrorCode.None } follower } replica
@@ -74,12 +71,12 @@ public sealed record TroubledReplica(TopicPartition Partition, LogEnd Floor)
             return null;
         }
 
-        var (log, endOffset) = (replica.Log, replica.Log.LogEndOffset);
+        var condition = replica.Condition;
         return new(partition, image.Succession.Floor)
         {
             RefusesLeader = follower.RefusesLeader,
-            End = new(endOffset > log.LogStartOffset ? log.EpochOf(endOffset - 1) : -1, endOffset),
-            HighWatermark = replica.HighWatermark,
+            End = condition.TrustedEnd,
+            HighWatermark = condition.CommittedEnd,
         };
     }
 }

@@ -5,6 +5,7 @@ using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
 using FastLog.Replication;
+using FastLog.Replication.Partitions;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Cluster.Node;

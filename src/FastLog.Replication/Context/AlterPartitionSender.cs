@@ -2,10 +2,9 @@ using FastLog.Metadata.Control;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
-using FastLog.Replication.Partitions;
 using Microsoft.Extensions.Logging;
 
-namespace FastLog.Replication;
+namespace FastLog.Replication.Context;
 
 /// <summary>
 /// Takes the changes of in-sync replicas to the controller: one request at a time, with what came up while the one
@@ -54,11 +53,11 @@ internal sealed class AlterPartitionSender(
     public long FailuresCount => Volatile.Read(ref _failuresCount);
 
     /// <inheritdoc/>
-    public void Submit(LeaderReplication partition, Replica replica, IsrChange change)
+    public void Submit(IIsrProposer partition, IsrChange change)
     {
         lock (_lock)
         {
-            Enqueue((replica.TopicId, replica.Index), new Item(partition, replica, change));
+            Enqueue((partition.TopicId, partition.Index), new Item(partition, change));
             if (_isSending)
             {
                 return;
@@ -182,7 +181,7 @@ internal sealed class AlterPartitionSender(
             logger.Log(
                 level,
                 "{Partition}: in-sync replicas {Isr}: {Answer}",
-                item.Replica,
+                item.Partition,
                 string.Join(',', item.Change.Isr.Select(member => member.BrokerId)),
                 answer.Error == ErrorCode.None ? "agreed" : answer.Error.ToString());
         }
@@ -219,19 +218,19 @@ internal sealed class AlterPartitionSender(
     private AlterPartitionRequest RequestOf(IEnumerable<Item> items)
     {
         var request = new AlterPartitionRequest { BrokerId = nodeId, BrokerEpoch = brokerEpoch() };
-        foreach (var topic in items.GroupBy(item => item.Replica.TopicId))
+        foreach (var topic in items.GroupBy(item => item.Partition.TopicId))
         {
             var topicEntry = request.Topics.Add();
             topicEntry.TopicId = topic.Key;
             foreach (var item in topic)
             {
                 var entry = topicEntry.Partitions.Add();
-                entry.PartitionIndex = item.Replica.Index;
+                entry.PartitionIndex = item.Partition.Index;
                 entry.LeaderEpoch = item.Change.LeaderEpoch;
                 entry.PartitionEpoch = item.Change.PartitionEpoch;
                 if (item.Change.GoesOnAt is { } end)
                 {
-                    (entry.GoesOnAtOffset, entry.GoesOnAtEpoch) = (end, item.Replica.Log.EpochOf(end - 1));
+                    (entry.GoesOnAtOffset, entry.GoesOnAtEpoch) = (end, item.Partition.EpochOf(end - 1));
                 }
 
                 foreach (var member in item.Change.Isr)
@@ -258,5 +257,5 @@ internal sealed class AlterPartitionSender(
         }
     }
 
-    private sealed record Item(LeaderReplication Partition, Replica Replica, IsrChange Change);
+    private sealed record Item(IIsrProposer Partition, IsrChange Change);
 }

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace FastLog.Replication.Repair;
+namespace FastLog.Replication.Context;
 
 /// <summary>Does a step again and again until it is disposed. Each step says how many ms to pause behind it.</summary>
 internal sealed class BackgroundLoop(

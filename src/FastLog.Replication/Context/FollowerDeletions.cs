@@ -4,7 +4,7 @@ using FastLog.Platform;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
-namespace FastLog.Replication;
+namespace FastLog.Replication.Context;
 
 /// <summary>
 /// Deletes on followers what their leaders have deleted. That takes several syncs for each partition, so no fetcher
@@ -14,17 +14,16 @@ internal sealed partial class FollowerDeletions
 {
     private readonly ConcurrentDictionary<DiskExecutor, DiskLine> _lines = [];
 
-    /// <summary>Raises a log's start, also if this broker leads by then. A failure makes the follower pause.</summary>
-    public Task DeleteBeforeAsync(IFollower follower, long offset, ILogger logger)
+    /// <summary>Raises a log's start, also if this broker leads by then.</summary>
+    public Task DeleteBeforeAsync(PartitionLog log, long offset, Action onFailed, ILogger logger)
     {
-        var log = follower.Replica.Log;
         var delete = log.DeferLogStart(offset);
         return _lines.GetOrAdd(log.Disk, static disk => new(() => disk))
-            .RunAsync(DiskClass.Replica, () => Run(delete, follower, logger));
+            .RunAsync(DiskClass.Replica, () => Run(delete, log.Partition, onFailed, logger));
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "Nobody awaits it, so only the log can tell of a failure.")]
-    private static void Run(Action delete, IFollower follower, ILogger logger)
+    private static void Run(Action delete, TopicPartition partition, Action onFailed, ILogger logger)
     {
         try
         {
@@ -34,8 +33,8 @@ internal sealed partial class FollowerDeletions
         {
             // A directory that failed says so itself; a full one may have room again later.
             var level = failure is IOException or LogUnavailableException ? LogLevel.Debug : LogLevel.Error;
-            LogFailure(logger, level, failure, follower.Replica.Log.Partition);
-            follower.BackOff();
+            LogFailure(logger, level, failure, partition);
+            onFailed();
         }
     }
 

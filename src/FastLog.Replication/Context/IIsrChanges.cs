@@ -1,10 +1,23 @@
-using FastLog.Replication.Partitions;
-
-namespace FastLog.Replication;
+namespace FastLog.Replication.Context;
 
 /// <summary>Takes changes of in-sync replicas to the controller.</summary>
 internal interface IIsrChanges
 {
-    /// <summary>Asks for a change; <see cref="LeaderReplication.OnAnswer"/> hears the answer.</summary>
-    void Submit(LeaderReplication partition, Replica replica, IsrChange change);
+    /// <summary>Asks for a change; <see cref="IIsrProposer.OnAnswer"/> hears the answer.</summary>
+    void Submit(IIsrProposer partition, IsrChange change);
+}
+
+/// <summary>A partition's leader that asks for such a change. Log lines name it by its <c>ToString</c>.</summary>
+internal interface IIsrProposer
+{
+    Guid TopicId { get; }
+
+    int Index { get; }
+
+    /// <summary>The leader epoch of a record in its log; -1 for none.</summary>
+    int EpochOf(long offset);
+
+    /// <summary>The controller answered.</summary>
+    /// <returns>Whether the change is to be asked for again.</returns>
+    bool OnAnswer(IsrChange change, in IsrAnswer answer);
 }

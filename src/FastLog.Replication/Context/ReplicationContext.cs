@@ -4,9 +4,9 @@ using FastLog.Platform;
 using FastLog.Records;
 using FastLog.Security.Quotas;
 
-namespace FastLog.Replication;
+namespace FastLog.Replication.Context;
 
-/// <summary>What the replicas of one broker share.</summary>
+/// <summary>What the replicas of one broker share. It knows none of them.</summary>
 /// <param name="nodeId">This broker.</param>
 /// <param name="brokerEpoch">The epoch of its registration.</param>
 /// <param name="options">Bounds and times as they are now.</param>
@@ -29,7 +29,7 @@ internal sealed class ReplicationContext(
     private volatile Rivals _rivals = Rivals.None;
     private volatile bool _isLeaving;
 
-    /// <summary>The controller should hear soon what <see cref="Replicator.AddReports"/> says.</summary>
+    /// <summary>The controller should hear soon what <see cref="Partitions.Replicator.AddReports"/> says.</summary>
     public event Action? ReportsChanged;
 
     public int NodeId { get; } = nodeId;

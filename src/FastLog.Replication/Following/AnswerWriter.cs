@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using FastLog.Platform;
 using FastLog.Protocol.Messages;
+using FastLog.Replication.Context;
 using FastLog.Storage;
 
 namespace FastLog.Replication;
@@ -170,7 +171,7 @@ internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor d
         else if (step.Kind == FollowerStepKind.Append)
         {
             Count(follower, sizeInBytes);
-            _barrier!.Add(follower.Partition, follower.Replica.Log.LogEndOffset);
+            _barrier!.Add(follower, follower.Replica.Log.LogEndOffset);
             _appends.Bytes += sizeInBytes;
             _appends.Count++;
             _appends.HasFault |= _context.Ailments.Find(follower.Replica.Image, _context.NodeId) is not null;

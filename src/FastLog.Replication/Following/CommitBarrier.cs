@@ -18,10 +18,10 @@ internal sealed class CommitBarrier(BackgroundWork background) : IOffsetWaiter
     private int _pending = 1;
 
     /// <summary>One more partition must be durable up to an offset.</summary>
-    public void Add(Partition partition, long endOffset)
+    public void Add(IFollower follower, long endOffset)
     {
         Interlocked.Increment(ref _pending);
-        if (!partition.TryWaitForDurable(this, endOffset))
+        if (!follower.TryWaitForDurable(this, endOffset))
         {
             CountDown();
         }

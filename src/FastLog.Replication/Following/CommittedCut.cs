@@ -1,4 +1,5 @@
 using FastLog.Metadata.Images;
+using FastLog.Replication.Context;
 using FastLog.Replication.Partitions;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;

@@ -39,8 +39,9 @@ internal sealed partial class FollowerReplica
             {
                 // A leader that copied a compacted log may know nothing of a whole epoch, and lack no record for that.
                 var lacksFrom = Replica.Settings.IsCompacted ? data.DivergingEpoch.EndOffset : step.Offset;
-                var isOlderCopy = Log.Damage.Doubts.Age == CopyAge.Older
-                    || (Log.Damage.Doubts.Age == CopyAge.MaybeOlder && Partition.HighWatermark <= data.HighWatermark);
+                var age = Replica.Condition.Age;
+                var isOlderCopy = age == CopyAge.Older
+                    || (age == CopyAge.MaybeOlder && Partition.HighWatermark <= data.HighWatermark);
                 Truncate(step.Offset, lacksFrom, isOlderCopy);
             }
 
@@ -69,7 +70,6 @@ internal sealed partial class FollowerReplica
         }
     }
 
-    /// <summary>Drops the log if it ends before an offset, and goes on there: the object store has the rest.</summary>
     public void SkipTo(long offset, ReadOnlyMemory<byte> producerSnapshot)
     {
         using (_gate.Enter())
@@ -81,7 +81,6 @@ internal sealed partial class FollowerReplica
         }
     }
 
-    /// <summary>Takes the leader's hole at <see cref="BlockedOffset"/> for its own, and fetches behind it.</summary>
     public void PassHole(byte[] placeholder)
     {
         using (_gate.Enter())

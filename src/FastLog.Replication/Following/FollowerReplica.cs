@@ -1,6 +1,7 @@
 using System.Buffers;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Replication.Context;
 using FastLog.Replication.Partitions;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
@@ -13,7 +14,7 @@ namespace FastLog.Replication;
 /// <para>It appends to memory under its gate, and makes every other change within <see cref="PartitionLog.Writes"/>.
 /// No change begins after <see cref="Stop"/>.</para>
 /// </summary>
-internal sealed partial class FollowerReplica : IFollower, ILogListener
+internal sealed partial class FollowerReplica : IFollowerRole, IFollower, ILogListener
 {
     // Nobody reads here until this broker leads, and then consumers that are little behind find records in memory.
     private const int CachedTailBytes = 16 * 1024 * 1024;
@@ -60,29 +61,25 @@ internal sealed partial class FollowerReplica : IFollower, ILogListener
 
     public long StartQuery => Replica.Remote is null ? OffsetQueries.Earliest : OffsetQueries.EarliestLocal;
 
-    /// <summary>The partition as consumers may read it here.</summary>
     public Partition Partition => Volatile.Read(ref _partition);
 
     /// <summary>Who fetches for it now; null for nobody.</summary>
     public ReplicaFetcher? Fetcher => Volatile.Read(ref _fetcher);
 
-    /// <summary>The epoch it follows in.</summary>
+    public bool IsFetched => Fetcher is not null;
+
     public int LeaderEpoch => _state.LeaderEpoch;
 
     /// <summary>Whether it is to fetch less: where followers are throttled, until it is in sync.</summary>
     public bool IsThrottled =>
         !_isInSync && Replica.Settings.FollowerThrottledReplicas.Includes(Replica.Index, _context.NodeId);
 
-    /// <summary>By how many committed records it is behind the leader.</summary>
     public long Lag => Math.Max(0, Volatile.Read(ref _leaderHighWatermark) - Log.LogEndOffset);
 
-    /// <summary>Whether the leader lacks records that are committed here, and is not followed for that.</summary>
     public bool RefusesLeader => _state.RefusesLeader;
 
-    /// <summary>Whether the leader has found this log to be a part of its own, so that it will not be cut.</summary>
     public bool AgreesWithLeader => Volatile.Read(ref _leaderHighWatermark) >= 0;
 
-    /// <summary>Where the leader has damaged records that keep this log from growing; null for nowhere.</summary>
     public long? BlockedOffset =>
         Volatile.Read(ref _blockedOffset) is var offset && offset == Log.LogEndOffset ? offset : null;
 
@@ -119,7 +116,7 @@ internal sealed partial class FollowerReplica : IFollower, ILogListener
         using (_gate.Enter())
         {
             // A fetch for a log whose directory has failed would bring the replica back into the ISR.
-            if (_isStopped || !Log.Set.IsUsable || _state.RefusesLeader)
+            if (_isStopped || !Log.IsUsable || _state.RefusesLeader)
             {
                 return null;
             }
@@ -151,7 +148,7 @@ internal sealed partial class FollowerReplica : IFollower, ILogListener
             {
                 // DeleteRecords waits for the fetch that tells of the new start, so this one is a short one.
                 _deletion = _deletion.IsCompleted
-                    ? _context.Deletions.DeleteBeforeAsync(this, _leaderLogStart, _logger)
+                    ? _context.Deletions.DeleteBeforeAsync(Log, _leaderLogStart, BackOff, _logger)
                     : _deletion;
                 retryAtMs = Math.Min(retryAtMs, nowMs + DeletionLookMs);
                 if (!_isInSync && end >= _leaderHighWatermark)
@@ -179,10 +176,13 @@ internal sealed partial class FollowerReplica : IFollower, ILogListener
         using (_gate.Enter())
         {
             // The log of one that was stopped may have been cut and filled again by another leader.
-            return !_isStopped && !_gate.IsAtDisk && Log.Set.IsUsable && Log.DurableEndOffset == asked.Offset
+            return !_isStopped && !_gate.IsAtDisk && Log.IsUsable && Log.DurableEndOffset == asked.Offset
                 && Log.EpochOf(asked.Offset - 1) == asked.LastEpoch;
         }
     }
+
+    public bool TryWaitForDurable(IOffsetWaiter waiter, long endOffset) =>
+        Partition.TryWaitForDurable(waiter, endOffset);
 
     public AnswerCost CostOf(FetchResponse.PartitionData data) =>
         data.DivergingEpoch.EndOffset >= 0 ? AnswerCost.Cut
@@ -214,8 +214,6 @@ internal sealed partial class FollowerReplica : IFollower, ILogListener
         }
     }
 
-    /// <summary>Whether the partition may go on without this replica: beyond a network partition, under a leader that
-    /// it does not know of, or because it has left the ISR for a fault.</summary>
     public bool MayBeLeftBehind(Rivals rivals)
     {
         var (image, ailments) = (Replica.Image, _context.Ailments);
@@ -239,7 +237,6 @@ internal sealed partial class FollowerReplica : IFollower, ILogListener
         }
     }
 
-    /// <summary>The controller changed the partition, and the leader and its epoch stay.</summary>
     public void OnImage()
     {
         using (_gate.Enter())
@@ -258,9 +255,18 @@ internal sealed partial class FollowerReplica : IFollower, ILogListener
         }
     }
 
-    /// <summary>Follows no more, and waits for nothing. A change that has begun goes on, so the replica takes its next
-    /// role behind <see cref="PartitionLog.Writes"/>.</summary>
-    /// <param name="reason">What consumers that wait here are told.</param>
+    public void FreeFetches(bool isDiskSlow)
+    {
+        if (isDiskSlow)
+        {
+            // The fetchers that wait for this sync go on for replicas on other disks.
+            Partition.DismissDurableWaiters(static waiter => waiter is CommitBarrier);
+        }
+
+        // The fetcher may hang with a disk that the log has just left.
+        Fetcher?.TryPassOn(this);
+    }
+
     public void Stop(ErrorCode reason)
     {
         using (_gate.Enter())
@@ -312,7 +318,7 @@ internal sealed partial class FollowerReplica : IFollower, ILogListener
         {
             Volatile.Write(ref _leaderHighWatermark, data.HighWatermark);
             _leaderLogStart = data.LogStartOffset;
-            Log.Damage.NoteConfirmed();
+            Replica.NoteConfirmed();
         }
 
         return step;

@@ -11,9 +11,6 @@ internal interface IFollower
 {
     Replica Replica { get; }
 
-    /// <summary>Tells when what was appended is on the disk.</summary>
-    Partition Partition { get; }
-
     /// <summary>The topic's id at the leader.</summary>
     Guid TopicId { get; }
 
@@ -40,6 +37,9 @@ internal interface IFollower
 
     /// <inheritdoc cref="FollowerReplica.HasSynced"/>
     bool HasSynced(in FetchAsk asked) => false;
+
+    /// <inheritdoc cref="Partition.TryWaitForDurable"/>
+    bool TryWaitForDurable(IOffsetWaiter waiter, long endOffset);
 
     /// <summary>Guesses what an answer needs.</summary>
     AnswerCost CostOf(FetchResponse.PartitionData data);

@@ -2,6 +2,7 @@ using FastLog.Configs;
 using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Replication.Context;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Replication;

@@ -1,4 +1,5 @@
 using FastLog.Platform;
+using FastLog.Replication.Context;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Replication;

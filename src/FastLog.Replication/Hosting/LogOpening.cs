@@ -91,13 +91,7 @@ internal sealed class LogOpening(NewLog wanted, PartitionImage image, OpeningCau
     private PartitionLog? OpenUnlessLost()
     {
         var log = Home.CreateOrOpen(Partition, wanted.TopicId, wanted.Config);
-        log.Scrub.CheckEpochs(image.LeaderEpoch);
-        if (!log.Config.IsTiered && log.Scrub.IsAheadOf(image.LeaderEpoch))
-        {
-            log.Damage.Doubt(log.EndOffsetForEpoch(image.LeaderEpoch).EndOffset);
-        }
-
-        var condition = log.Condition;
+        var condition = Replica.Examine(log, image.LeaderEpoch);
         Remains = ReplicaRules.IsServed(condition.Fault, StandIn) ? null : condition;
         return Remains is null ? log : null;
     }

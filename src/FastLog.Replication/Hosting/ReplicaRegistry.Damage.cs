@@ -15,7 +15,7 @@ namespace FastLog.Replication.Partitions;
 /// </content>
 public sealed partial class ReplicaRegistry
 {
-    private readonly ConcurrentDictionary<TopicPartition, LogCondition> _lost = new();
+    private readonly ConcurrentDictionary<TopicPartition, ReplicaCondition> _lost = new();
     private long _damagedCount;
 
     /// <summary>A replica was lost, or has a log again: <see cref="DirectoryOf"/> says otherwise than before.</summary>
@@ -27,9 +27,9 @@ public sealed partial class ReplicaRegistry
     // Where the controller cannot be told, a replica that was given up would stay the leader.
     private bool CanTellLoss => FeatureLevels.HasDirectories(_image!);
 
-    /// <summary>What is left of a lost replica; null when it is not lost, or nothing is left.</summary>
-    internal LogCondition? RemainsOf(TopicPartition partition) =>
-        _lost.TryGetValue(partition, out var left) && left.Fault != LogFault.Missing ? left : null;
+    /// <summary>The condition of a replica, lost or served; null when this broker has neither.</summary>
+    internal ReplicaCondition? ConditionOf(TopicPartition partition) =>
+        _lost.TryGetValue(partition, out var remains) ? remains : FindReplica(partition)?.Condition;
 
     /// <summary>Tells the controller what is left of lost replicas, so that an unclean election takes the fullest.
     /// Only once it knows them to be lost: it would elect them as whole ones before.</summary>
@@ -37,7 +37,7 @@ public sealed partial class ReplicaRegistry
     {
         foreach (var (partition, left) in _lost)
         {
-            if (left.Fault != LogFault.Missing
+            if (left.TrustedEnd != LogEnd.None
                 && FindOpening(partition) is null
                 && Volatile.Read(ref _image)?.FindTopic(partition.Topic) is { } topic
                 && topic.FindPartition(partition.Partition) is { Leader: PartitionImage.NoLeader } image
@@ -45,8 +45,8 @@ public sealed partial class ReplicaRegistry
             {
                 var report = heartbeat.Replicas.Add();
                 (report.TopicId, report.PartitionIndex) = (topic.Id, partition.Partition);
-                (report.LastEpoch, report.EndOffset, report.HighWatermark) =
-                    (left.LastEpoch, left.TrustedEnd, left.PromisedEnd);
+                (report.LastEpoch, report.EndOffset) = left.TrustedEnd;
+                report.HighWatermark = left.CommittedEnd;
                 report.LeaderEpoch = image.LeaderEpoch;
             }
         }
@@ -57,7 +57,7 @@ public sealed partial class ReplicaRegistry
     {
         foreach (var replica in Replicas)
         {
-            if (replica.Log.Damage.DoubtedOffset is { } offset)
+            if (replica.Condition.ContradictedOffset is { } offset)
             {
                 TryGiveUp(replica, offset);
             }
@@ -75,7 +75,7 @@ public sealed partial class ReplicaRegistry
             {
                 _byId[replica.TopicId].Set(replica.Index, null);
                 Release(replica, ErrorCode.NotLeaderOrFollower);
-                replica.Log.Damage.Doubt(offset);
+                replica.NoteContradiction(offset);
                 Lose(replica.Log.Partition, replica.Log.Condition);
                 _store.Announce(replica.Log.Partition, null);
                 isGivenUp = true;
@@ -185,7 +185,7 @@ public sealed partial class ReplicaRegistry
             + "from that leader. Cause: {Problem}",
             partition,
             problem);
-        _lost[partition] = condition;
+        _lost[partition] = ReplicaCondition.OfLost(condition);
         Interlocked.Increment(ref _damagedCount);
         LostOrRepaired?.Invoke();
     }

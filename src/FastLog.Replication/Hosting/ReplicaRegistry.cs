@@ -3,7 +3,6 @@ using FastLog.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Records;
-using FastLog.Replication.Tiering;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -154,7 +153,7 @@ public sealed partial class ReplicaRegistry
     }
 
     /// <summary>The broker's tiered storage, set before <see cref="OpenAsync"/>; null when it has none.</summary>
-    internal TieringContext? Tiering { get; set; }
+    internal IRemoteTier? Tiering { get; set; }
 
     /// <summary>Hears that <see cref="Apply"/> gets on, which takes a while with many partitions.</summary>
     internal Action? OnStep { get; set; }

@@ -3,11 +3,11 @@ using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
-using FastLog.Replication.Partitions;
+using FastLog.Replication.Context;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
-namespace FastLog.Replication;
+namespace FastLog.Replication.Partitions;
 
 /// <summary>
 /// Replicates between this broker and others: has followed what others lead, and sees to it that followers of what is
@@ -175,16 +175,7 @@ internal sealed class Replicator : IAsyncDisposable
                 following.Partition.NoteDoubt(following.MayBeLeftBehind(rivals), Context.NowMs);
             }
 
-            if (ailment is { Kind: AilmentKind.SlowDisk, DirectoryId: not null })
-            {
-                replica.Following?.Partition.ReleaseFetchers();
-            }
-
-            if (replica.Following is { Fetcher: { } fetcher } follower)
-            {
-                // The fetcher may hang with a disk that the log has just left.
-                fetcher.TryPassOn(follower);
-            }
+            replica.Following?.FreeFetches(ailment is { Kind: AilmentKind.SlowDisk, DirectoryId: not null });
         }
 
         _wasUnwell = isUnwell;
@@ -211,9 +202,10 @@ internal sealed class Replicator : IAsyncDisposable
     {
         var report = heartbeat.Replicas.Add();
         (report.TopicId, report.PartitionIndex, report.LeaderEpoch) = (replica.TopicId, replica.Index, leaderEpoch);
-        report.EndOffset = replica.Log.LogEndOffset;
-        report.LastEpoch = replica.EpochOf(report.EndOffset - 1);
-        report.HighWatermark = replica.HighWatermark;
+        var (image, condition) = (replica.Image, replica.Condition);
+        var isOnlyHolder = !image.HasSeveralHolders && image.Holders.Contains(Context.NodeId);
+        (report.LastEpoch, report.EndOffset) = condition.EndInElection(isOnlyHolder);
+        report.HighWatermark = condition.CommittedEnd;
         report.LostEndOffset = replica.TellsLostEnd(Context.NodeId) ? replica.LostEndOffset : -1;
         if (replica.UnrecordedCut is { } cut)
         {

@@ -93,7 +93,7 @@ public sealed partial class BrokerMirrors
         if (_replicas.Find(topic.Id, index) is { Failure: ErrorCode.None } led)
         {
             (data.IsLeader, data.LastStableOffset, data.EndOffset) = (true, led.LastStableOffset, led.HighWatermark);
-            led.Mirroring?.Describe(data);
+            Find(led)?.Describe(data);
         }
 
         return data;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using FastLog.Configs;
 using FastLog.Metadata.Control;
@@ -6,8 +7,8 @@ using FastLog.Network;
 using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Replication.Context;
 using FastLog.Replication.Partitions;
-using FastLog.Replication.Repair;
 using FastLog.Security.Connecting;
 using Microsoft.Extensions.Logging;
 
@@ -33,6 +34,7 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly PinnedBlockPool _blocks;
     private readonly BackgroundLoop _looks;
+    private readonly ConcurrentDictionary<IMirrorTarget, MirroredPartition> _mirrored = [];
 
     // Log starts wait for the disk, and no switch is to wait for them.
     private readonly BackgroundLoop _starts;
@@ -166,6 +168,9 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
         OnChanged(_metadata.Current);
     }
 
+    /// <summary>What copies into a partition; null until a look has found that it is mirrored.</summary>
+    internal MirroredPartition? Find(IMirrorTarget partition) => _mirrored.GetValueOrDefault(partition);
+
     /// <summary>Something has happened that the metadata does not tell of.</summary>
     internal void LookSoon() => _looks.Wake();
 
@@ -199,10 +204,11 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
         var image = _metadata.Current;
         var topics = MirroredIn(image).Where(topic => LedOf(topic).Any()).ToList();
         FollowMirrors(image, topics);
+        ForgetEnded();
         var request = new ReportMirrorsRequest { BrokerId = _context.NodeId, BrokerEpoch = _context.BrokerEpoch };
         foreach (var partition in topics.SelectMany(LedOf))
         {
-            var mirrored = partition.Mirroring ??= new(partition, this, _context, _logger);
+            var mirrored = Find(partition) ?? (_mirrored[partition] = new(partition, this, _context, _logger));
             mirrored.Follow(_sources.GetValueOrDefault(partition.Replica.Mirror!.MirrorId));
             if (request.Partitions.Count < ReportedMax && mirrored.Advance() is { } report)
             {
@@ -220,6 +226,15 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
         return topics.Exists(topic => !topic.Mirror!.IsCopying) ? SwitchLookMs
             : request.Partitions.Count > 0 ? LookMs
             : CalmLookMs;
+    }
+
+    // A partition that has switched stays while it is led here, because its description names the source's last end.
+    private void ForgetEnded()
+    {
+        foreach (var ended in _mirrored.Where(one => one.Key.Failure != ErrorCode.None))
+        {
+            _mirrored.TryRemove(ended);
+        }
     }
 
     private void FollowMirrors(MetadataImage image, List<TopicImage> topics)
@@ -277,11 +292,11 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
 
         return LookMs;
 
-        async Task FollowInTurnAsync(IEnumerable<Partition> partitions)
+        async Task FollowInTurnAsync(IEnumerable<IMirrorTarget> partitions)
         {
             foreach (var partition in partitions)
             {
-                if (partition.Mirroring is { } mirrored && !stopping.IsCancellationRequested)
+                if (Find(partition) is { } mirrored && !stopping.IsCancellationRequested)
                 {
                     await mirrored.FollowStartAsync().ConfigureAwait(false);
                 }

@@ -26,12 +26,10 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
     // A session tells nothing of a partition without news, but always answers for one that joins it.
     private bool _leavesSession = true;
 
-    public Partition Partition => owner.Partition;
-
     public Replica Replica => Partition.Replica;
 
     public Guid TopicId { get; } =
-        source.Names.Add(owner.Partition.Topic, place.TopicId, owner.Partition.Replica.TopicId);
+        source.Names.Add(owner.Partition.Replica.Topic, place.TopicId, owner.Partition.Replica.TopicId);
 
     public int LeaderEpoch => _pace.LeaderEpoch;
 
@@ -48,6 +46,8 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
     public SourcePace? Pace { get; set; }
 
     public bool IsCurrent => owner.IsCopiedBy(this);
+
+    private IMirrorTarget Partition => owner.Partition;
 
     private PartitionLog Log => Replica.Log;
 
@@ -87,6 +87,9 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
             return new FetchAsk(LeaderEpoch, offset, LastEpoch: -1, LogStartOffset: -1);
         }
     }
+
+    public bool TryWaitForDurable(IOffsetWaiter waiter, long endOffset) =>
+        Partition.TryWaitForDurable(waiter, endOffset);
 
     public AnswerCost CostOf(FetchResponse.PartitionData data) =>
         data.Records.SizeInBytes > 0 ? AnswerCost.Write : AnswerCost.Memory;
@@ -178,7 +181,7 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
     // Whether the listings since the first refusal name the same leader and epoch.
     private bool IsPlaceConfirmed() =>
         source.ListingsCount >= (_listingsAtRefusal ??= source.ListingsCount) + source.ListingsToConfirm
-        && source.Listing.Find(Partition.Topic, place.TopicId, Partition.Index) == place;
+        && source.Listing.Find(Replica.Topic, place.TopicId, Replica.Index) == place;
 
     private FollowerStep Take(in FetchAsk asked, FetchResponse.PartitionData data)
     {

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using FastLog.Metadata.Images;
 using FastLog.Platform;
 using FastLog.Protocol;
-using FastLog.Replication.Repair;
+using FastLog.Replication.Context;
 using FastLog.Security.Connecting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -129,7 +129,7 @@ internal sealed class MirrorSource : IAsyncDisposable
             };
         }
 
-        _followers[(follower.TopicId, follower.Partition.Index)] = follower;
+        _followers[(follower.TopicId, follower.Replica.Index)] = follower;
         fetchers.Add(place.LeaderId, follower);
     }
 

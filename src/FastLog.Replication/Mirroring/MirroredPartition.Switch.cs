@@ -39,10 +39,10 @@ internal sealed partial class MirroredPartition
             }
 
             var end = Log.LogEndOffset;
-            _switchProblem = partition.Replica.AwaitsStore
+            _switchProblem = Replica.AwaitsStore
                 ? "The partition cannot be made writable yet: the broker is still checking which "
                     + "offsets the object store has."
-                : Log.Damage.HoldsProducersBack
+                : Replica.Condition.HoldsProducersBack
                     ? "The partition cannot be made writable yet: damaged records prevent the broker "
                         + "from finding its open transactions."
                 : null;
@@ -95,8 +95,8 @@ internal sealed partial class MirroredPartition
 
     private ReportMirrorsRequest.PartitionData NewReport(SourceMark? mark = null) => new()
     {
-        TopicId = partition.Replica.TopicId,
-        PartitionIndex = partition.Index,
+        TopicId = Replica.TopicId,
+        PartitionIndex = Replica.Index,
         LeaderEpoch = partition.LeaderEpoch,
         SourceEpoch = _sourceEpoch,
         Fault = _fault,

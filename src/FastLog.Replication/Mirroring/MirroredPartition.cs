@@ -3,6 +3,7 @@ using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
+using FastLog.Replication.Context;
 using FastLog.Replication.Partitions;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
@@ -11,7 +12,7 @@ namespace FastLog.Replication.Mirroring;
 
 /// <summary>A mirrored partition while this broker leads it: who copies into it, and how far it is.</summary>
 internal sealed partial class MirroredPartition(
-    Partition partition, BrokerMirrors mirrors, ReplicationContext context, ILogger logger)
+    IMirrorTarget partition, BrokerMirrors mirrors, ReplicationContext context, ILogger logger)
 {
     public const string TooFewInSync =
         "The mirrored partition has fewer in-sync replicas than min.insync.replicas requires.";
@@ -43,16 +44,18 @@ internal sealed partial class MirroredPartition(
     /// <summary>Guards this state and that of its followers.</summary>
     public FollowerGate Gate { get; } = new();
 
-    public Partition Partition => partition;
+    public IMirrorTarget Partition => partition;
 
     /// <summary>The highest leader epoch that the source is known to have had.</summary>
     public int SourceEpoch => Math.Max(_sourceEpoch, Recorded.SourceEpoch);
 
+    private Replica Replica => partition.Replica;
+
     private PartitionLog Log => partition.Log;
 
-    private TopicMirror Topic => partition.Replica.Mirror!;
+    private TopicMirror Topic => Replica.Mirror!;
 
-    private PartitionMirror Recorded => Topic.Find(partition.Index)!;
+    private PartitionMirror Recorded => Topic.Find(Replica.Index)!;
 
     private bool IsCopying => Topic.IsCopying && partition.Failure == ErrorCode.None;
 
@@ -63,7 +66,7 @@ internal sealed partial class MirroredPartition(
     private bool IsComplete => _follower is { Problem: null } && Log.LogEndOffset >= _sourceEnd;
 
     // The shorter time counts, because the copy's may be what the source had before a pause.
-    private long? TombstonesKeptMs => (_route.Source?.Compaction.TombstonesKeptMs(partition.Topic), Log.Config) switch
+    private long? TombstonesKeptMs => (_route.Source?.Compaction.TombstonesKeptMs(Replica.Topic), Log.Config) switch
     {
         (var theirs, { IsCompacted: true, DeleteRetentionMs: var ours }) => Math.Min(theirs ?? ours, ours),
         var (theirs, _) => theirs,
@@ -83,7 +86,7 @@ internal sealed partial class MirroredPartition(
             // Once the report is in, the metadata decides. An operator may have cleared the fault there already.
             _fault = ReferenceEquals(Recorded, _recordedAtFault) ? _fault : null;
             source = IsCopying && (_fault ?? Recorded.Fault) is null ? source : null;
-            place = source?.Listing.Find(partition.Topic, Topic.SourceTopicId, partition.Index) ?? default;
+            place = source?.Listing.Find(Replica.Topic, Topic.SourceTopicId, Replica.Index) ?? default;
             var isStale = source == _route.Source && _follower is { Problem: null }
                 && place.Problem is null && place.LeaderEpoch < _route.Place.LeaderEpoch;
             if (_route != (source, place) && !isStale)
@@ -280,7 +283,7 @@ internal sealed partial class MirroredPartition(
         }
 
         MirrorBatches.Stamp(records, partition.LeaderEpoch);
-        var error = partition.Replicate(records, AppendOrigin.Mirror, null, isAcksAll: true, null, out var appended);
+        var error = partition.AppendCopied(records, out var appended);
         return error == ErrorCode.None
             ? null
             : $"Offset {Log.LogEndOffset} cannot be appended: {appended.Message ?? error.Message()}";

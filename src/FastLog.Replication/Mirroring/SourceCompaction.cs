@@ -3,6 +3,7 @@ using System.Globalization;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Replication.Context;
 using FastLog.Security.Connecting;
 
 namespace FastLog.Replication.Mirroring;

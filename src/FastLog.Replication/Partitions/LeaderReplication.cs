@@ -1,15 +1,15 @@
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
-using FastLog.Replication.Partitions;
+using FastLog.Replication.Context;
 using FastLog.Storage;
 
-namespace FastLog.Replication;
+namespace FastLog.Replication.Partitions;
 
 /// <summary>
 /// The leader's side of a partition with several replicas: hears of its log and of its followers' fetches, has
 /// <see cref="LeaderState"/> decide under a lock, and carries the decisions out once the lock is free.
 /// </summary>
-internal sealed class LeaderReplication : ILogListener
+internal sealed class LeaderReplication : ILogListener, IIsrProposer
 {
     // Held answers that nobody has looked at for so long show that the process was paused.
     private const int PauseMsMin = 600;
@@ -46,6 +46,10 @@ internal sealed class LeaderReplication : ILogListener
             log.LogEndOffset,
             context.NowMs);
     }
+
+    public Guid TopicId => _partition.Replica.TopicId;
+
+    public int Index => _partition.Index;
 
     /// <summary>Whether the high watermark has reached the start of the leader's epoch.</summary>
     public bool HasCommittedEpoch
@@ -240,8 +244,8 @@ internal sealed class LeaderReplication : ILogListener
         Volatile.Read(ref _startWaiters)?.Advance(LowWatermark);
     }
 
-    /// <summary>The controller answered.</summary>
-    /// <returns>Whether the change is to be asked for again.</returns>
+    public int EpochOf(long offset) => _partition.Log.EpochOf(offset);
+
     public bool OnAnswer(IsrChange change, in IsrAnswer answer)
     {
         bool asksAgain;
@@ -319,6 +323,8 @@ internal sealed class LeaderReplication : ILogListener
 
     public void OnFailed(PartitionLog log, Exception failure) => ((ILogListener)_partition).OnFailed(log, failure);
 
+    public override string ToString() => _partition.ToString();
+
     /// <summary>Gives the state what changes at run time.</summary>
     /// <returns>The time.</returns>
     private long Refresh()
@@ -371,7 +377,7 @@ internal sealed class LeaderReplication : ILogListener
         _partition.AdvanceHighWatermark(news.HighWatermark);
         if (change is not null)
         {
-            _context.IsrChanges.Submit(this, _partition.Replica, change);
+            _context.IsrChanges.Submit(this, change);
         }
 
         if (news.HasGotReady)

@@ -1,11 +1,11 @@
+using System.Buffers;
 using FastLog.Protocol;
-using FastLog.Replication.Mirroring;
 using FastLog.Storage;
 
 namespace FastLog.Replication.Partitions;
 
 /// <content>A partition whose records come from another cluster, or did.</content>
-public sealed partial class Partition
+public sealed partial class Partition : IMirrorTarget
 {
     /// <summary>Whether it is mirrored, and its switch has not begun.</summary>
     public bool IsCopying => Replica.Mirror is { IsCopying: true };
@@ -13,8 +13,7 @@ public sealed partial class Partition
     /// <summary>Whether only its mirror may write to it.</summary>
     internal bool IsMirrored => LeaderEpoch < Replica.Mirror?.Find(Index)?.OpenEpoch;
 
-    /// <summary>What copies into it; null until <see cref="BrokerMirrors"/> has seen that it is mirrored.</summary>
-    internal MirroredPartition? Mirroring { get; set; }
+    PartitionLog IMirrorTarget.Log => Log;
 
     /// <summary>
     /// <see cref="EndOffsetForEpoch"/> for a consumer, which may bring an epoch of the source along. Whatever it read
@@ -24,6 +23,13 @@ public sealed partial class Partition
         epoch >= 0 && Replica.Mirror?.Find(Index) is { IsOpen: true } mirror && epoch < mirror.OpenEpoch && !IsMirrored
             ? EndOffsetForEpoch(mirror.OpenEpoch - 1) with { Epoch = epoch }
             : EndOffsetForEpoch(epoch);
+
+    ErrorCode IMirrorTarget.AppendCopied(in ReadOnlySequence<byte> records, out AppendResult appended) =>
+        Replicate(records, AppendOrigin.Mirror, guard: null, isAcksAll: true, write: null, out appended);
+
+    bool IMirrorTarget.TryWaitForDurable(IOffsetWaiter w, long endOffset) => TryWaitForDurable(w, endOffset);
+
+    Task IMirrorTarget.RaiseStartAsync(long offset) => RaiseStartAsync(offset);
 
     // During the switch a producer is told to try again.
     private ErrorCode CheckWriter(AppendOrigin origin, ref AppendResult refusal)

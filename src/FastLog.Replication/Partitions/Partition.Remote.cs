@@ -8,12 +8,14 @@ using FastLog.Tiering.Reading;
 namespace FastLog.Replication.Partitions;
 
 /// <content>Records that this broker's disk has no more, and the object store has.</content>
-public sealed partial class Partition
+public sealed partial class Partition : IUploadSource
 {
     /// <summary>What <see cref="FindOffset"/> answers while it needs a download.</summary>
     public const ErrorCode AwaitsDownload = ErrorCode.ReplicaNotAvailable;
 
     private DownloadNews? _downloads;
+
+    PartitionLog IUploadSource.Log => Log;
 
     // Made at the first need: most partitions never download.
     private DownloadNews Downloads => Volatile.Read(ref _downloads)
@@ -102,7 +104,7 @@ public sealed partial class Partition
     }
 
     /// <summary>Has the controller delete the records of a tiered partition below an offset, on both tiers.</summary>
-    internal Task RaiseRemoteStartAsync(
+    private Task RaiseRemoteStartAsync(
         int leaderEpoch, RemoteFolder folder, long offset, CancellationToken cancellation) =>
         Replica.Tiering!.RecordAsync(
             RemoteRecords.Of(Replica.TopicId, folder, Index, offset, [], [])
@@ -112,6 +114,10 @@ public sealed partial class Partition
                 || Failure != ErrorCode.None,
             epochFloor: -1,
             cancellation);
+
+    Task IUploadSource.RaiseRemoteStartAsync(
+        int leaderEpoch, RemoteFolder folder, long offset, CancellationToken cancellation) =>
+        RaiseRemoteStartAsync(leaderEpoch, folder, offset, cancellation);
 
     // Only a search by time reads files.
     private async ValueTask<(ErrorCode Error, TimestampedOffset Found)> FindOffsetOnceAsync(

@@ -115,9 +115,6 @@ public sealed partial class Partition
     /// <summary>Whether a producer's batch would leave a gap, or be its first here with a sequence above 0.</summary>
     public bool LacksBatchBefore(in RecordBatchHeader batch) => Log.LacksBatchBefore(batch);
 
-    /// <summary>The log directory that an append goes to now.</summary>
-    internal LogDirectory? Directory => Log.Set.Home as LogDirectory;
-
     /// <inheritdoc cref="PartitionLog.MayRollFor"/>
     public bool MayRollFor(in ReadOnlySequence<byte> records) => Log.MayRollFor(records);
 

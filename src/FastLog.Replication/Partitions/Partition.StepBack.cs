@@ -35,7 +35,7 @@ public sealed partial class Partition
     /// Whether this follower's high watermark may have been noted for other records, as in a folder from a backup.
     /// Neither consumers nor compaction may rely on it until the log has matched its leader's.
     /// </summary>
-    public bool IsInDoubt => Replica.Leading != this && Log.Damage.IsOlderCopy;
+    public bool IsInDoubt => Replica.Leading != this && Replica.IsOlderCopy;
 
     /// <summary>Whether this broker leads, as far as its metadata tells.</summary>
     public bool IsLeading => Replica.Leading == this;
@@ -83,9 +83,9 @@ public sealed partial class Partition
         }
     }
 
-    /// <summary>Lets the fetchers that wait for this replica's slow disk go on for replicas on other disks.</summary>
-    internal void ReleaseFetchers() =>
-        _durableWaiters.Dismiss(static waiter => waiter is CommitBarrier, ErrorCode.RequestTimedOut);
+    /// <summary>Tells some of those who wait for this replica's disk that their time is up.</summary>
+    internal void DismissDurableWaiters(Func<IOffsetWaiter, bool> isDismissed) =>
+        _durableWaiters.Dismiss(isDismissed, ErrorCode.RequestTimedOut);
 
     private static bool IsWriteOfClient(IOffsetWaiter waiter) => waiter is PendingWrite { IsOfClient: true };
 

@@ -2,6 +2,7 @@ using FastLog.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Platform;
 using FastLog.Protocol;
+using FastLog.Replication.Context;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -15,7 +16,7 @@ namespace FastLog.Replication.Partitions;
 /// <remarks>
 /// A consumer sees a record when it is on the disk of every in-sync replica, and not before. Where this broker has the
 /// only replica, that is the log's durable end, and nothing else is asked. Else <see cref="LeaderReplication"/> or
-/// <see cref="FollowerReplica"/> hears of the log and says how far the high watermark goes.
+/// <see cref="IFollowerRole"/> hears of the log and says how far the high watermark goes.
 /// </remarks>
 public sealed partial class Partition : ILogListener
 {
@@ -179,7 +180,7 @@ public sealed partial class Partition : ILogListener
         var followerId = Followers?.FindPreferredReplica(rack, offset) ?? -1;
         if (followerId >= 0)
         {
-            Replica.Tiering?.OnRedirected?.Invoke(Log.Partition, offset);
+            Replica.Tiering?.NoteRedirect(Log.Partition, offset);
         }
 
         return followerId;

@@ -1,5 +1,4 @@
 using FastLog.Metadata.Images;
-using FastLog.Replication.Tiering;
 using FastLog.Storage;
 using FastLog.Tiering;
 using FastLog.Tiering.Restore;
@@ -24,7 +23,7 @@ public sealed partial class Replica
     public long LocalStartOffset => Math.Max(Log.LogStartOffset, _remote?.StartOffset ?? 0);
 
     /// <summary>The broker's tiered storage; null when it has none.</summary>
-    internal TieringContext? Tiering { get; init; }
+    internal IRemoteTier? Tiering { get; init; }
 
     /// <summary>Null once it is known that the store has nothing that the metadata lacks.</summary>
     internal StoreProbe? Probe => Volatile.Read(ref _probe);
@@ -86,12 +85,12 @@ public sealed partial class Replica
 
     /// <summary>Gives out no offset until the store has said which ones it has.</summary>
     internal void BeginProbe() =>
-        Volatile.Write(ref _probe, _remote is null || Tiering is null ? null : new StoreProbe(Log));
+        Volatile.Write(ref _probe, _remote is null || Tiering is null ? null : NewProbe());
 
     /// <summary>Gives out no offset below the store's end until the leader has settled what lies there.</summary>
     internal void AnswerProbe(StoredPartition stored, long recordedEnd)
     {
-        var probe = Probe ?? new StoreProbe(Log);
+        var probe = Probe ?? NewProbe();
         probe.Answer(stored, recordedEnd);
         Interlocked.CompareExchange(ref _probe, probe, null);
     }
@@ -145,4 +144,6 @@ public sealed partial class Replica
                 && Image.UncleanEpoch > Log.EpochOf(Log.LogEndOffset - 1)
                 && Log.EpochOf(end - 1) != remote.LastEpoch
                 && remote.LastEpoch >= 0));
+
+    private StoreProbe NewProbe() => new(Log, Condition.TrustedEnd.Offset);
 }

@@ -8,18 +8,17 @@ namespace FastLog.Replication.Partitions;
 /// <summary>
 /// This node's copy of a partition: its log, and what the metadata last said of it. A replica that leads has a
 /// <see cref="Partition"/> over it, which clients read and write; one that is led elsewhere gets its records from the
-/// leader (<see cref="FollowerReplica"/>).
+/// leader (<see cref="IFollowerRole"/>).
 /// </summary>
-public sealed partial class Replica : IOtherReplicas
+public sealed partial class Replica
 {
     private PartitionImage _image;
     private TopicSettings _settings;
     private volatile TopicMirror? _mirror;
     private long _storedHighWatermark;
     private long _promisedEnd;
-    private volatile ReplicaState _state;
     private Partition? _leading;
-    private FollowerReplica? _following;
+    private IFollowerRole? _following;
 
     // Counts while the replica has no role: from the checkpoint at first, later from the role that has ended.
     private long _lastHighWatermark;
@@ -43,7 +42,7 @@ public sealed partial class Replica : IOtherReplicas
         _settings = settings;
         _lastHighWatermark = _storedHighWatermark = highWatermark;
         _promisedEnd = Math.Max(highWatermark, promisedEnd);
-        log.Damage.Others = this;
+        Damage.Others = this;
     }
 
     /// <summary>Name of the topic.</summary>
@@ -84,21 +83,6 @@ public sealed partial class Replica : IOtherReplicas
     /// <summary>The high watermark that was noted before the start, if the log ends before it; else -1.</summary>
     internal long LostEndOffset => _promisedEnd > Log.LogEndOffset ? _promisedEnd : -1;
 
-    /// <summary>How far the repair of its log has come.</summary>
-    internal ReplicaState State => _state.With(isDamaged: Log.Damage.Offset is not null);
-
-    /// <summary>Whether a reader of damaged records should ask again, since another replica may have them.</summary>
-    internal bool MayBeRepaired => HasOtherHolder && State != ReplicaState.Unrecoverable;
-
-    bool IOtherReplicas.Exist => Image.Replicas.Length > 1;
-
-    bool IOtherReplicas.LackRecordsToo => State == ReplicaState.Unrecoverable;
-
-    bool IOtherReplicas.HaveCopies => HasOtherHolder;
-
-    bool IOtherReplicas.MayRepairSoon =>
-        Image.Replicas.Length > 1 && State is ReplicaState.Whole or ReplicaState.Repairing;
-
     /// <summary>What this replica has set aside while <see cref="PartitionImage.MayHaveLost"/> holds.</summary>
     internal LostOffsets? UnrecordedCut
     {
@@ -114,9 +98,7 @@ public sealed partial class Replica : IOtherReplicas
     }
 
     /// <summary>What fetches for the replica while another node leads.</summary>
-    internal FollowerReplica? Following => Volatile.Read(ref _following);
-
-    private bool HasOtherHolder => Image is { Replicas.Length: > 1, HasSeveralHolders: true };
+    internal IFollowerRole? Following => Volatile.Read(ref _following);
 
     /// <summary>The same in every run, so that a simulation meets replicas in one order.</summary>
     public override int GetHashCode() => TopicId.GetHashCode() + Index;
@@ -141,17 +123,6 @@ public sealed partial class Replica : IOtherReplicas
         }
 
         Volatile.Write(ref _image, image);
-    }
-
-    /// <summary>Moves <see cref="State"/>. The repair and the metadata bring their news on different threads.</summary>
-    internal void Note(RepairNews news)
-    {
-        ReplicaState state;
-        do
-        {
-            state = _state;
-        }
-        while (Interlocked.CompareExchange(ref _state, state.After(news), state) != state);
     }
 
     /// <summary>The topic is configured anew.</summary>
@@ -184,7 +155,7 @@ public sealed partial class Replica : IOtherReplicas
     internal void Lead(Partition partition) => Volatile.Write(ref _leading, partition);
 
     /// <summary>Another node leads, or none.</summary>
-    internal void Follow(FollowerReplica follower) => Volatile.Write(ref _following, follower);
+    internal void Follow(IFollowerRole follower) => Volatile.Write(ref _following, follower);
 
     /// <summary>This node neither leads nor follows for now.</summary>
     internal void EndRole()

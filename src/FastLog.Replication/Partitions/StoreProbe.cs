@@ -1,19 +1,20 @@
 using FastLog.Storage;
 using FastLog.Tiering.Restore;
 
-namespace FastLog.Replication.Tiering;
+namespace FastLog.Replication.Partitions;
 
 /// <summary>
 /// The open question whether the store has offsets that a replica and its metadata do not know. A node that was put
 /// back from an older copy cannot tell that from a restart, so every replica asks at its broker's start.
 /// </summary>
 /// <param name="log">The replica's log.</param>
-internal sealed class StoreProbe(PartitionLog log)
+/// <param name="trustedEnd">Where its records end whose epochs count.</param>
+internal sealed class StoreProbe(PartitionLog log, long trustedEnd)
 {
     private const long Unknown = -1;
 
     private readonly long _logEndOffset = log.LogEndOffset;
-    private volatile int _epochMax = log.EpochOf((log.Damage.DoubtedOffset ?? log.LogEndOffset) - 1);
+    private volatile int _epochMax = log.EpochOf(trustedEnd - 1);
     private long _storeEndOffset = Unknown;
     private long _markedStart;
     private int _storeEpochMax;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Replication.Context;
 using FastLog.Replication.Partitions;
 using FastLog.Storage;
 

@@ -97,7 +97,7 @@ public static class CopyService
         var read = log.Read(offset, Math.Min(asked.PartitionMaxBytes, BytesMax), long.MaxValue, atLeastOneBatch: true);
         if (read.Status != ReadStatus.Ok)
         {
-            data.DamagedEndOffset = log.Damage.EndOfRangeAt(offset) ?? -1;
+            data.DamagedEndOffset = partition.Replica.EndOfHoleAt(offset) ?? -1;
 
             // A follower that passed the hole would have records acknowledged for which a producer still waits.
             var isSettled = data.DamagedEndOffset <= partition.HighWatermark

@@ -71,7 +71,7 @@ internal sealed class ReplicaComparison(ReplicaRegistry replicas, CopyClient cop
         var report = new DamageReport(replica.Log.Partition, firstOffset, endOffset, DamageState.Differing, brokers);
         if (isOutvoted)
         {
-            replica.Log.Damage.Doubt(firstOffset);
+            replica.NoteContradiction(firstOffset);
         }
         else if (!_differing.TryAdd(replica, report))
         {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using FastLog.Platform;
 using FastLog.Protocol;
+using FastLog.Replication.Context;
 using FastLog.Replication.Partitions;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
@@ -43,7 +44,7 @@ public sealed class ReplicaRepairs : IAsyncDisposable
     public IReadOnlyList<DamageReport> Reports =>
     [
         .. _replicas.Replicas.SelectMany(replica =>
-            replica.Log.Damage.Offset is not { } offset ? []
+            replica.Condition.DamagedOffset is not { } offset ? []
             : _cases.GetValueOrDefault(replica)?.Reports is { Count: > 0 } reports ? reports
             : (IReadOnlyList<DamageReport>)[new(replica.Log.Partition, offset, offset, DamageState.Waiting, [])]),
     ];
@@ -53,8 +54,8 @@ public sealed class ReplicaRepairs : IAsyncDisposable
 
     /// <summary>Whether damage was met that has not had its first try, on a disk that answers.</summary>
     public bool IsBusy => _replicas.Replicas.Any(replica =>
-        replica.Log.Damage is { Offset: not null } damage
-        && (damage.HasNews || _cases.GetValueOrDefault(replica) is not { Reports.Count: > 0 })
+        replica.Condition is { DamagedOffset: not null } condition
+        && (condition.HasNewDamage || _cases.GetValueOrDefault(replica) is not { Reports.Count: > 0 })
         && !replica.Log.Disk.IsHung());
 
     /// <summary>Gives up lost records, so that readers pass them. All replicas are asked for them once more.</summary>
@@ -146,14 +147,14 @@ public sealed class ReplicaRepairs : IAsyncDisposable
     private async Task<int> LookAsync(DiskExecutor disk, CopyClient copies, CancellationToken cancellation)
     {
         await PassHolesAsync(disk, copies, cancellation).ConfigureAwait(false);
-        foreach (var replica in ReplicasOn(disk, replica => replica.State != ReplicaState.Whole))
+        foreach (var replica in ReplicasOn(disk, replica => replica.Condition.State != ReplicaState.Whole))
         {
             await RepairIfDueAsync(replica, copies, cancellation).ConfigureAwait(false);
         }
 
         foreach (var replica in _cases.Keys.Where(replica => replica.Log.Disk == disk))
         {
-            if (replica.State == ReplicaState.Whole || _replicas.FindReplica(replica.Log.Partition) != replica)
+            if (replica.Condition.State == ReplicaState.Whole || !_replicas.IsHosted(replica))
             {
                 replica.Note(RepairNews.Repaired);
                 _cases.TryRemove(replica, out _);
@@ -180,7 +181,7 @@ public sealed class ReplicaRepairs : IAsyncDisposable
         try
         {
             known.NoteLeaderEpoch(replica.Image.LeaderEpoch);
-            if (known.IsDue(_context.NowMs) || replica.Log.Damage.HasNews)
+            if (known.IsDue(_context.NowMs) || replica.Condition.HasNewDamage)
             {
                 known.BackOff(_context.NowMs);
                 await RepairAsync(replica, known, copies, cancellation).ConfigureAwait(false);
@@ -231,8 +232,9 @@ public sealed class ReplicaRepairs : IAsyncDisposable
             // A directory that failed says so itself, and a full one too.
             _logger.LogDebug(
                 failure, "The repair of damaged records in {Partition} failed, and will be retried", replica);
-            refetchOffset = failure is LogCorruptException ? log.Damage.Offset : null;
-            var (first, end) = (log.Damage.Offset ?? 0, log.LogEndOffset);
+            var damagedOffset = replica.Condition.DamagedOffset;
+            refetchOffset = failure is LogCorruptException ? damagedOffset : null;
+            var (first, end) = (damagedOffset ?? 0, log.LogEndOffset);
             reports = [.. ranges.DefaultIfEmpty(new DamagedRange(first, first, end)).Select(range =>
                 new DamageReport(log.Partition, range.FirstOffset, range.EndOffset, DamageState.Waiting, []))];
         }

@@ -1,4 +1,5 @@
 using FastLog.Platform;
+using FastLog.Replication.Context;
 using FastLog.Replication.Partitions;
 using FastLog.Replication.Tiering;
 using FastLog.Storage;
@@ -137,7 +138,7 @@ public sealed partial class Scrubber : IAsyncDisposable
         _pass = _stored.Next is { } next ? new ScrubPass(_replicas.Replicas, next) : null;
         foreach (var (partition, offset) in _stored.Damaged)
         {
-            _replicas.FindReplica(partition)?.Log.Damage.Note(offset);
+            _replicas.FindReplica(partition)?.NoteDamage(offset);
         }
 
         _isStarted = true;
@@ -287,7 +288,7 @@ public sealed partial class Scrubber : IAsyncDisposable
         [
             .. _repairs.Reports.Select(report => (report.Partition, report.FirstOffset))
                 // What the last run knew has no report before its first try.
-                .Union(_stored.Damaged.Where(place => _replicas.FindReplica(place.Partition)?.Log.Damage.Offset >= 0))
+                .Union(_stored.Damaged.Where(place => _replicas.ConditionOf(place.Partition)?.DamagedOffset >= 0))
                 .OrderBy(place => place.Item2),
         ];
         var next = _pass?.Next;

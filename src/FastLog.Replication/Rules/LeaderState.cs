@@ -8,7 +8,7 @@ namespace FastLog.Replication;
 /// <summary>
 /// What the leader of a replicated partition decides: how far the high watermark goes, which followers are in sync, and
 /// what its <see cref="LeaderLease"/> goes by. A state machine without clock, lock or log;
-/// <see cref="LeaderReplication"/> is the shell around it.
+/// <see cref="Partitions.LeaderReplication"/> is the shell around it.
 /// </summary>
 internal sealed class LeaderState
 {

@@ -1,4 +1,5 @@
 using FastLog.Platform;
+using FastLog.Replication.Context;
 
 namespace FastLog.Replication.Tiering;
 

@@ -12,7 +12,7 @@ internal static class CommittedBatches
     /// <summary>Reads from an offset until it has about so many bytes, or has reached a stable offset.</summary>
     /// <exception cref="IOException">The log cannot be read.</exception>
     public static (ReadOnlyMemory<byte> Bytes, long EndOffset) Read(
-        Partition partition, long offset, long stableOffset, int bytesMax)
+        IUploadSource partition, long offset, long stableOffset, int bytesMax)
     {
         var kept = new ArrayBufferWriter<byte>();
         offset = Math.Max(offset, partition.LogStartOffset);
@@ -50,7 +50,7 @@ internal static class CommittedBatches
     /// <summary>Whether a partition has another batch in the place of one that it had. Compaction only takes records
     /// out of a batch, or removes it.</summary>
     /// <exception cref="IOException">The log cannot be read.</exception>
-    public static bool HasReplaced(Partition partition, RecordBatchHeader old) =>
+    public static bool HasReplaced(IUploadSource partition, RecordBatchHeader old) =>
         LastOf(Read(partition, old.LastOffset, old.NextOffset, bytesMax: 1).Bytes.Span) is { } own
         && own.BaseOffset <= old.LastOffset
         && ((own.BaseOffset, own.PartitionLeaderEpoch) != (old.BaseOffset, old.PartitionLeaderEpoch)

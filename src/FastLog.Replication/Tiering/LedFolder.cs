@@ -17,7 +17,7 @@ namespace FastLog.Replication.Tiering;
 /// <param name="Names">The names in the folder.</param>
 /// <param name="End">Says that the epoch is over.</param>
 internal sealed record LedFolder(
-    TieringContext Tiering, Partition Partition, int LeaderEpoch, ObjectNames Names, CancellationToken End)
+    TieringContext Tiering, IUploadSource Partition, int LeaderEpoch, ObjectNames Names, CancellationToken End)
 {
     /// <summary>What the metadata says of it now; null when it was given up.</summary>
     public RemoteLog? Remote => Partition.Replica.Remote is { } remote && remote.Folder == Names.Folder ? remote : null;

@@ -18,7 +18,7 @@ internal sealed class SnapshotWriter : IDisposable
     private const int LastPartDivisor = 16;
 
     private readonly TieringContext _tiering;
-    private readonly Partition _partition;
+    private readonly IUploadSource _partition;
     private readonly int _leaderEpoch;
     private readonly string _prefix;
     private readonly CancellationTokenSource _ended;
@@ -30,10 +30,11 @@ internal sealed class SnapshotWriter : IDisposable
     private long _checkedMs;
     private bool _hasLeftovers;
 
-    public SnapshotWriter(TieringContext tiering, Partition partition, RemoteFolder folder, CancellationToken stopping)
+    public SnapshotWriter(
+        TieringContext tiering, IUploadSource partition, RemoteFolder folder, CancellationToken stopping)
     {
         (_tiering, _partition, _leaderEpoch) = (tiering, partition, partition.LeaderEpoch);
-        _prefix = new ObjectNames(folder, partition.Index).Prefix;
+        _prefix = new ObjectNames(folder, partition.Replica.Index).Prefix;
         _ended = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         _end = _ended.Token;
         _chore = new Chore($"Writing the snapshot of {partition}", StepAsync, _end) { Log = partition.Log };
@@ -44,18 +45,19 @@ internal sealed class SnapshotWriter : IDisposable
     private long NowMs => _tiering.Context.NowMs;
 
     // Offsets and schemas are small, and must not wait behind segments, in a pool or for the quota.
-    private bool IsUrgent => SnapshotTopics.IsState(_partition.Topic);
+    private bool IsUrgent => SnapshotTopics.IsState(_partition.Replica.Topic);
 
     // Uploaded records are of no use without their schemas.
-    private long PauseMs => _partition.Topic == InternalTopics.Schemas ? 0 : _tiering.Config.TaskIntervalMs;
+    private long PauseMs => _partition.Replica.Topic == InternalTopics.Schemas ? 0 : _tiering.Config.TaskIntervalMs;
 
     // The positions that groups have now are worth more than those that the log has lost.
-    private bool HoldsPositions => _partition.Topic is InternalTopics.ConsumerOffsets or InternalTopics.ShareGroupState;
+    private bool HoldsPositions =>
+        _partition.Replica.Topic is InternalTopics.ConsumerOffsets or InternalTopics.ShareGroupState;
 
     private bool IsCheckDue => NowMs - Volatile.Read(ref _checkedMs) >= _tiering.Options.SweepPeriodMs;
 
     /// <summary>Whether it was made for this leadership.</summary>
-    public bool IsOf(Partition? leading) => leading == _partition && leading.LeaderEpoch == _leaderEpoch;
+    public bool IsOf(IUploadSource? leading) => leading == _partition && leading.LeaderEpoch == _leaderEpoch;
 
     /// <summary>Begins what is due.</summary>
     public void Look() => (IsUrgent ? _tiering.Sweepers : _tiering.Copiers).Offer(
@@ -121,7 +123,7 @@ internal sealed class SnapshotWriter : IDisposable
 
     // A mirror has taken the topic over since, and the replicas have kept what it cut.
     private bool IsCutOnPurpose(SnapshotPart last) =>
-        last.Epoch < _partition.Replica.Mirror?.Find(_partition.Index)?.CutEpoch;
+        last.Epoch < _partition.Replica.Mirror?.Find(_partition.Replica.Index)?.CutEpoch;
 
     private IOException LastCopy(SnapshotPart last) => new(
         $"the object store has records before offset {last.EndOffset} that this log has lost; to continue without "
@@ -133,7 +135,7 @@ internal sealed class SnapshotWriter : IDisposable
         var hasLost = chain.Parts[^1].EndOffset > _partition.Log.LogEndOffset;
         if (!hasLost && await ReadLastBatchAsync(chain).ConfigureAwait(false) is { } saved)
         {
-            hasLost = await _partition.Disk
+            hasLost = await _partition.Log.Disk
                 .RunAsync(DiskClass.Maintenance, () => CommittedBatches.HasReplaced(_partition, saved))
                 .ConfigureAwait(false);
         }
@@ -169,7 +171,7 @@ internal sealed class SnapshotWriter : IDisposable
         own.NoteCleaner(_partition, NowMs);
         var partBytes = _tiering.Options.ChunkBytes;
         var target = own.TargetOffset ??= _partition.LastStableOffset;
-        var (bytes, end) = await _partition.Disk
+        var (bytes, end) = await _partition.Log.Disk
             .RunAsync(DiskClass.Maintenance, () => CommittedBatches.Read(_partition, own.EndOffset, target, partBytes))
             .ConfigureAwait(false);
         if (own.IsOutdatedBy(_partition, NowMs))
@@ -247,7 +249,7 @@ internal sealed class SnapshotWriter : IDisposable
         /// <summary>Where the next last part is due, however fast the log grows meanwhile.</summary>
         public long? TargetOffset { get; set; }
 
-        public void NoteCleaner(Partition partition, long nowMs)
+        public void NoteCleaner(IUploadSource partition, long nowMs)
         {
             var cleaned = partition.Log.Compaction.CleanedOffset;
             _safe = Parts.Count == 0 || cleaned <= EndOffset ? (cleaned, nowMs) : _safe;
@@ -255,7 +257,7 @@ internal sealed class SnapshotWriter : IDisposable
 
         /// <summary>Whether compaction has halved the log, or may have removed a tombstone that is not copied yet while
         /// the value before it is. A tombstone stays for delete.retention.ms after that value has gone.</summary>
-        public bool IsOutdatedBy(Partition partition, long nowMs) =>
+        public bool IsOutdatedBy(IUploadSource partition, long nowMs) =>
             (Last is not null && SizeInBytes > 2 * partition.Log.SizeInBytes)
             || (partition.Log.Compaction.CleanedOffset > Math.Max(EndOffset, _safe.CleanedOffset)
                 && nowMs - _safe.AtMs >= partition.Settings.DeleteRetentionMs / 2);

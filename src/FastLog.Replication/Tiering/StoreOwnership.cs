@@ -1,5 +1,6 @@
 using FastLog.Configs;
 using FastLog.Metadata.Images;
+using FastLog.Replication.Context;
 using FastLog.Tiering.Objects;
 using FastLog.Tiering.Stores;
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using FastLog.Replication.Context;
 using FastLog.Storage;
 using FastLog.Tiering.Stores;
 using Microsoft.Extensions.Logging;

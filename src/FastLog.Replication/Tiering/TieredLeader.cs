@@ -18,7 +18,7 @@ internal sealed class TieredLeader
     private const int SegmentsAtOnce = 4;
 
     private readonly TieringContext _tiering;
-    private readonly Partition _partition;
+    private readonly IUploadSource _partition;
     private readonly LedFolder _led;
     private readonly FolderSweeper _sweeper;
     private readonly Chore _upload;
@@ -97,7 +97,7 @@ internal sealed class TieredLeader
 
     private async Task<bool> RollAsync()
     {
-        await _partition.Disk.RunAsync(DiskClass.Maintenance, _partition.Log.Roll).ConfigureAwait(false);
+        await _partition.Log.Disk.RunAsync(DiskClass.Maintenance, _partition.Log.Roll).ConfigureAwait(false);
         return false;
     }
 

@@ -4,6 +4,7 @@ using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Platform;
 using FastLog.Protocol;
+using FastLog.Replication.Context;
 using FastLog.Replication.Partitions;
 using FastLog.Replication.Repair;
 using FastLog.Storage;

@@ -4,6 +4,8 @@ using FastLog.Metadata.Images;
 using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Replication.Context;
+using FastLog.Replication.Partitions;
 using FastLog.Storage;
 using FastLog.Tiering;
 using FastLog.Tiering.Reading;
@@ -14,9 +16,9 @@ namespace FastLog.Replication.Tiering;
 
 /// <summary>
 /// What the tiered replicas of one broker share: the store, the way to the controller, and the pools that work. It
-/// knows no replica, so replicas and their chores can all use it.
+/// knows no replica, and replicas know only its <see cref="IRemoteTier"/>.
 /// </summary>
-internal sealed class TieringContext
+internal sealed class TieringContext : IRemoteTier
 {
     private static readonly TimeSpan ControllerTimeout = TimeSpan.FromSeconds(30);
 
@@ -101,9 +103,8 @@ internal sealed class TieringContext
     /// <summary>How long segments that are being uploaded have stood still.</summary>
     public QueueProgress Uploads { get; } = new(QueueKind.Upload, "segments");
 
-    /// <summary>Has the controller record a step, and returns when this broker's metadata shows it.</summary>
-    /// <exception cref="IOException">It refuses.</exception>
-    /// <exception cref="TimeoutException">It may or may not be recorded.</exception>
+    public void NoteRedirect(TopicPartition partition, long offset) => OnRedirected?.Invoke(partition, offset);
+
     public async Task RecordAsync(
         IMetadataRecord change, int leaderEpoch, Func<bool> isShown, int epochFloor, CancellationToken cancellation)
     {

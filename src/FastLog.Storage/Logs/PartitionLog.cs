@@ -125,6 +125,9 @@ public sealed partial class PartitionLog
     /// <inheritdoc cref="SegmentSet.Condition"/>
     internal LogCondition Condition => Set.Condition;
 
+    /// <summary>False once the log is closed, or its directory is offline.</summary>
+    internal bool IsUsable => Set.IsUsable;
+
     /// <summary>The threads that may wait for the log's disk.</summary>
     internal DiskExecutor Disk => Set.Store.Resources.Disk;
 

@@ -12,6 +12,7 @@ using FastLog.Metadata.Images;
 using FastLog.Network;
 using FastLog.Raft;
 using FastLog.Replication;
+using FastLog.Replication.Context;
 using FastLog.Replication.Partitions;
 using FastLog.Replication.Tiering;
 using FastLog.Storage;
@@ -71,6 +72,8 @@ internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
     public LogDirectory Directory { get; }
 
     public ReplicaRegistry Replicas { get; }
+
+    public Replicator Replicator => _replication.Replicator;
 
     public TieredStorage? Tiering { get; }
 

@@ -245,7 +245,7 @@ public sealed class TieredReplicaTests : TieredTests
 
         IEnumerable<int> Spared(long recordedEnd, params string[] listed)
         {
-            var probe = new StoreProbe(log);
+            var probe = new StoreProbe(log, log.LogEndOffset);
             probe.Answer(new StoredPartition(names, listed), recordedEnd);
             return Enumerable.Range(2, 5).Where(offset => probe.Spares(offset, recordedEnd));
         }

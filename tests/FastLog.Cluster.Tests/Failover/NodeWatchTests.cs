@@ -6,6 +6,7 @@ using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
 using FastLog.Replication;
+using FastLog.Replication.Partitions;
 using FastLog.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 

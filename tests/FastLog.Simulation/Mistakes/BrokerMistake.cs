@@ -1,5 +1,6 @@
 using FastLog.Protocol;
 using FastLog.Replication;
+using FastLog.Replication.Context;
 using FastLog.Simulation.Brokers;
 using FastLog.Simulation.Machines;
 

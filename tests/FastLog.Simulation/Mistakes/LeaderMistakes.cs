@@ -1,7 +1,7 @@
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Replication;
-using FastLog.Replication.Partitions;
+using FastLog.Replication.Context;
 using FastLog.Simulation.Brokers;
 using FastLog.Simulation.Machines;
 
@@ -33,9 +33,9 @@ internal sealed class ShrinkNotAwaited : BrokerMistake
 
     private sealed class Hasty(IIsrChanges changes) : IIsrChanges
     {
-        public void Submit(LeaderReplication partition, Replica replica, IsrChange change)
+        public void Submit(IIsrProposer partition, IsrChange change)
         {
-            changes.Submit(partition, replica, change);
+            changes.Submit(partition, change);
             if (!change.IsExpansion)
             {
                 int[] isr = [.. change.Isr.Select(member => member.BrokerId)];

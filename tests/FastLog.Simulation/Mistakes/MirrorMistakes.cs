@@ -16,7 +16,8 @@ internal abstract class MirrorMistake : BrokerMistake
 
     public override void OnMetadata(NodeMachine broker)
     {
-        if (broker.Replicas?.Find(BrokerCluster.Topic, 0) is { Mirroring: { } mirrored, Replica.Mirror: { } topic }
+        if (broker.Replicas?.Find(BrokerCluster.Topic, 0) is { Replica.Mirror: { } topic } partition
+            && broker.Node?.Mirrors?.Find(partition) is { } mirrored
             && !topic.IsCopying && topic.Find(0)!.SwitchOffset < 0)
         {
             OnSwitching(mirrored);

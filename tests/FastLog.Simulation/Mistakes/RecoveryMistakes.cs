@@ -2,7 +2,7 @@ using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Replication;
-using FastLog.Replication.Partitions;
+using FastLog.Replication.Context;
 using FastLog.Simulation.Brokers;
 using FastLog.Simulation.Machines;
 
@@ -100,11 +100,11 @@ internal sealed class GoesOnUntold : BrokerMistake
 
     private sealed class Silent(IIsrChanges changes) : IIsrChanges
     {
-        public void Submit(LeaderReplication partition, Replica replica, IsrChange change)
+        public void Submit(IIsrProposer partition, IsrChange change)
         {
             if (!change.KeepsMembers)
             {
-                changes.Submit(partition, replica, change);
+                changes.Submit(partition, change);
                 return;
             }
 
