@@ -104,6 +104,7 @@ public sealed partial class AdminClient
                 LastStableOffset = Known(row.LastStableOffset),
                 SourceEndOffset = Known(row.SourceEndOffset),
                 LagMs = Known(row.LagMs),
+                MayHaveGaps = row.MayHaveGaps,
                 SwitchOffset = Known(row.SwitchOffset),
                 Aborted = row.Aborted is [] ? [] : [.. row.Aborted.Select(open => (open.ProducerId, open.FirstOffset))],
             });

@@ -31,7 +31,7 @@ public sealed record MirrorDescription(
 }
 
 /// <summary>How one kind of thing in a copy compares with the source.</summary>
-/// <param name="Part">The kind: topics, configs, starts, groups, acls or schemas; or source, for the connection.
+/// <param name="Part">The kind: topics, configs, starts, gaps, groups, acls or schemas; or source, for the connection.
 /// </param>
 /// <param name="AgeMs">How long ago the last complete comparison began; null before the first.</param>
 /// <param name="Differences">What the sync could not repair or read.</param>
@@ -84,6 +84,9 @@ public sealed record MirroredPartition(TopicAndPartition Partition, MirrorState 
 
     /// <summary>The transactions that the switch aborted.</summary>
     public IReadOnlyList<(long ProducerId, long FirstOffset)> Aborted { get; init; } = [];
+
+    /// <summary>Whether the log has passed over offsets, although neither cluster compacts the topic.</summary>
+    internal bool MayHaveGaps { get; init; }
 
     /// <summary>How far the source is known to be beyond an offset. Only a partition that copies can say 0.</summary>
     public long? LagFrom(long? offset) => (SourceEndOffset - offset) switch

@@ -24,6 +24,9 @@ public sealed class MirrorNotes(string prefix)
     /// <summary>As TOPIC/GROUP: the <see cref="GroupNote"/> of offsets that were copied.</summary>
     internal static MirrorNotes Groups { get; } = new("group.");
 
+    /// <summary>As TOPIC/PARTITION/TOPIC-ID/FIRST/END: offsets at which the copy may have no records.</summary>
+    internal static MirrorNotes Gaps { get; } = new("gap.");
+
     /// <summary>By topic: it could not be cut after a drill. It is copied again once it is deleted here.</summary>
     internal static MirrorNotes Drilled { get; } = new("drilled.");
 

@@ -9,6 +9,7 @@ internal sealed class MirrorParts
     public const string Topics = "topics";
     public const string Configs = "configs";
     public const string Starts = "starts";
+    public const string Gaps = "gaps";
     public const string Groups = "groups";
     public const string Acls = MirrorSync.AclsPart;
     public const string Schemas = "schemas";
@@ -22,12 +23,13 @@ internal sealed class MirrorParts
         [Topics] = new TopicSync(link).CompareAsync,
         [Configs] = new ConfigSync(link, isCopying).CompareAsync,
         [Starts] = new StartComparison(link).CompareAsync,
+        [Gaps] = new GapComparison(link).CompareAsync,
         [Groups] = new GroupSync(link, isCopying).CompareAsync,
         [Acls] = new AclSync(link, isCopying).CompareAsync,
         [Schemas] = new SchemaSync(link).CompareAsync,
     };
 
-    public static IReadOnlyList<string> Names { get; } = [Topics, Configs, Starts, Groups, Acls, Schemas];
+    public static IReadOnlyList<string> Names { get; } = [Topics, Configs, Starts, Gaps, Groups, Acls, Schemas];
 
     public Task<Comparison> CompareAsync(string name, MirrorView view, CancellationToken cancellationToken) =>
         _parts[name](view, cancellationToken);

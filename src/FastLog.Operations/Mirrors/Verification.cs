@@ -71,8 +71,9 @@ public sealed class Verification(MirrorLink link)
                 return [];
             }
 
-            var found = await parts.FindAsync(MirrorParts.Names, view, applies: false, cancellationToken)
-                .ConfigureAwait(false);
+            // The comparison of the records covers the gaps.
+            var asked = MirrorParts.Names.Except([MirrorParts.Gaps]);
+            var found = await parts.FindAsync(asked, view, applies: false, cancellationToken).ConfigureAwait(false);
             found.AddRange(view.Mirror.IsPaused
                 ? [new Difference(PausedText, DifferenceKind.Notice)]
                 : MirrorStatus.JudgeAge(view.Mirror).Select(text => new Difference(text) { Key = "age" }));

@@ -259,6 +259,7 @@ internal sealed partial class MirroredPartition(
             NoteQuiet();
             var lagMs = context.NowMs - (_committed.CompleteMs == long.MinValue ? _ledSinceMs : _committed.CompleteMs);
             data.LagMs = IsComplete && lagMs < FreshMs ? 0 : Math.Max(1, lagMs);
+            data.MayHaveGaps = Log.MayHaveGaps && TombstonesKeptMs is null;
             data.Problem ??= _fault ?? _route.Place.Problem ?? FindStall() ?? _follower?.Problem;
             data.State = (sbyte)((_fault ?? Recorded.Fault) is not null || _route.Place.IsLost ? MirrorState.Failed
                 : _route.Source is null ? (MirrorState)data.State

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using FastLog.Client;
+using FastLog.Operations.Mirrors;
 using FastLog.Protocol;
 using FastLog.Server.Commands.Output;
 
@@ -19,7 +20,7 @@ internal static class SkipDamageCommand
         var topics = TopicPartitions.Option("Only this topic (T) or some of its partitions (T:0,1); may be repeated.");
         var (execute, json) = (Preview.Execute(), ClientCommand.Json());
         var command = new Command(
-            "skip-damage", "Discard damaged records that no replica can repair, so that consumers can continue.")
+            "skip-damage", "Skip damaged records that no replica can repair, so that consumers can continue.")
         {
             topics, execute, ClientCommand.BootstrapServer(), json,
         };
@@ -75,6 +76,7 @@ internal static class SkipDamageCommand
     private static async Task<string?> SkipAsync(
         AdminClient admin, DamagedRecords lost, CancellationToken cancellationToken)
     {
+        await GapNote.WriteAsync(admin, lost, cancellationToken).ConfigureAwait(false);
         var error = await admin.SkipDamageAsync(lost, cancellationToken).ConfigureAwait(false);
         if (error != ErrorCode.None)
         {
@@ -93,7 +95,7 @@ internal static class SkipDamageCommand
             }
         }
 
-        return $"broker {lost.BrokerId} has not discarded the damaged records yet: "
+        return $"broker {lost.BrokerId} has not skipped the damaged records yet: "
             + "'fastlog cluster health' says what it waits for";
     }
 
@@ -113,7 +115,7 @@ internal static class SkipDamageCommand
 
         table.WriteTo(writer);
         writer.WriteLine(outcome.Executed
-            ? $"discarded {outcome.Ranges.Count(range => range.Error is null)} range(s) of offsets"
+            ? $"skipped {outcome.Ranges.Count(range => range.Error is null)} range(s) of offsets"
             : Preview.Ending);
     }
 
