@@ -219,7 +219,7 @@ public sealed partial class Scrubber : IAsyncDisposable
                 sizeInBytes = await ScrubLogAsync(pass, replica, endOffset, bytesPerSecond, cancellation)
                     .ConfigureAwait(false);
             }
-            else if ((pass.Store ??= replica is null ? null : Tiering?.LeaderOf(replica)?.BeginScrub(pass.ReadsStore))
+            else if ((pass.Store ??= replica is null ? null : Tiering?.BeginScrub(replica, pass.ReadsStore))
                 is { HasEnded: false } store)
             {
                 sizeInBytes = await store.StepAsync(cancellation).ConfigureAwait(false);

@@ -47,8 +47,8 @@ internal sealed class StoreFaults
     public string? Describe(object partition) =>
         _lacking is [var (first, why), ..] lacking
             ? $"the store lacks {lacking.Count} segment(s) of {partition}, starting with the offsets "
-                + $"{first.FirstOffset} to {first.EndOffset - 1}: {why}. Put the objects back in the object store and "
-                + "run 'fastlog cluster verify --read-store'"
+                + $"{first.FirstOffset} to {first.EndOffset - 1}: {why.TrimEnd('.')}. Put the objects back in the "
+                + "object store and run 'fastlog cluster verify --read-store'"
         : Conflicting.Values.Min(StringComparer.Ordinal) is { } stem
             ? $"the store has {Conflicting.Count} segment(s) with other records than {partition} has at the same "
                 + $"offsets, starting with {stem}.*. They are kept but not served: save any records that you need, "

@@ -13,14 +13,14 @@ internal sealed class StoreTrouble(ReplicationContext context, ILogger logger)
     private const int LostObjectsToldMax = 1_000;
 
     private readonly ConcurrentDictionary<string, bool> _lostObjects = new(StringComparer.Ordinal);
-    private Tuple<string, long>? _readProblem;
+    private FailedRead? _readProblem;
     private long _remindAtMs = long.MinValue;
     private bool _hadProblem;
     private bool _isFailureTold;
 
     /// <summary>Why a read failed within the last minute; null when none did.</summary>
     public string? ReadProblem =>
-        Volatile.Read(ref _readProblem) is var (text, atMs) && context.NowMs - atMs < RemindMs ? text : null;
+        Volatile.Read(ref _readProblem) is var (_, text, atMs) && context.NowMs - atMs < RemindMs ? text : null;
 
     /// <summary>Takes what fails now, or null. One caller at a time.</summary>
     public void Tell(string? problem)
@@ -44,7 +44,7 @@ internal sealed class StoreTrouble(ReplicationContext context, ILogger logger)
     public void OnReadFailed(string name, Exception failure)
     {
         var title = failure.Message.Contains(name, StringComparison.Ordinal) ? "Reading history" : $"Reading {name}";
-        Volatile.Write(ref _readProblem, Tuple.Create($"{title} fails: {failure.Message}", context.NowMs));
+        Volatile.Write(ref _readProblem, new FailedRead(name, $"{title} fails: {failure.Message}", context.NowMs));
         OnFailed(title, failure);
 
         // Its readers only stall, and the warning of this minute may be about something else.
@@ -54,6 +54,15 @@ internal sealed class StoreTrouble(ReplicationContext context, ILogger logger)
         {
             logger.LogWarning(
                 "The object {Name} is missing, unreadable or damaged: {Problem}", name, failure.Message);
+        }
+    }
+
+    /// <summary>Forgets a failed read in a folder.</summary>
+    public void ForgetReadIn(string prefix)
+    {
+        if (Volatile.Read(ref _readProblem) is { } read && read.Name.StartsWith(prefix, StringComparison.Ordinal))
+        {
+            Interlocked.CompareExchange(ref _readProblem, null, read);
         }
     }
 
@@ -77,4 +86,6 @@ internal sealed class StoreTrouble(ReplicationContext context, ILogger logger)
             title,
             failure.Message);
     }
+
+    private sealed record FailedRead(string Name, string Text, long AtMs);
 }

@@ -116,6 +116,18 @@ public sealed class TieredStorage : IAsyncDisposable
     /// <summary>Null unless a replica is tiered and leads.</summary>
     internal TieredLeader? LeaderOf(Replica replica) => _tiered.GetValueOrDefault(replica)?.Leader;
 
+    /// <summary>Begins to check what a replica has in the store; null unless it leads. A check that reads the objects
+    /// finds what fails now, so an earlier failed read counts no more, on followers too.</summary>
+    internal StoreScrub? BeginScrub(Replica replica, bool readsObjects)
+    {
+        if (readsObjects && _tiered.TryGetValue(replica, out var tiered))
+        {
+            _tiering.Trouble.ForgetReadIn(tiered.Names.Prefix);
+        }
+
+        return LeaderOf(replica)?.BeginScrub(readsObjects);
+    }
+
     /// <summary>Begins to work; the registry is open.</summary>
     internal void Start()
     {

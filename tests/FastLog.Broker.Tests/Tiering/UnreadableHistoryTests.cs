@@ -41,6 +41,22 @@ public sealed class UnreadableHistoryTests : TieredTests
     }
 
     [Fact]
+    public async Task A_check_that_reads_the_restored_object_ends_the_problem_at_once()
+    {
+        var putBack = await RunIntoAsync("archived");
+        Assert.Contains("It is archived. Put the objects back", Problem, StringComparison.Ordinal);
+        putBack();
+        await Wait.UntilAsync(() => Lost is [] && Client.FetchHistory(4).ErrorCode == ErrorCode.None);
+
+        for (var scrub = Storage.BeginScrub(ReplicaOn(1), readsObjects: true)!; !scrub.IsWaiting && !scrub.HasEnded;)
+        {
+            await scrub.StepAsync(CancellationToken.None);
+        }
+
+        Assert.Null(Problem);
+    }
+
+    [Fact]
     public async Task The_leader_reports_it_although_it_sends_the_consumer_to_a_follower()
     {
         Start(1, rack: "a");
@@ -106,7 +122,7 @@ public sealed class UnreadableHistoryTests : TieredTests
         {
             case "archived":
                 Store.Fault = (_, asked, _) =>
-                    asked == name ? throw new UnreadableObjectException(fault) : Task.CompletedTask;
+                    asked == name ? throw new UnreadableObjectException("It is archived.") : Task.CompletedTask;
                 return () => Store.Fault = null;
             case "changed":
                 Store.Objects[name][^1] ^= 1;
