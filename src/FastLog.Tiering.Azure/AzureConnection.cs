@@ -77,7 +77,7 @@ internal sealed class AzureConnection : IDisposable
             // An account gets another address when it fails over.
             PooledConnectionLifetime = TimeSpan.FromMinutes(5),
         };
-        return new HttpClient(transport) { Timeout = Timeout.InfiniteTimeSpan };
+        return new HttpClient(new RetryAfterHandler(transport)) { Timeout = Timeout.InfiniteTimeSpan };
     }
 
     private static T Configure<T>(T options, HttpClient http)

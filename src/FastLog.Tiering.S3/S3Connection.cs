@@ -18,7 +18,7 @@ internal sealed class S3Connection(string bucket, S3Config config) : IDisposable
 
     private readonly Lock _lock = new();
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler
+    private readonly HttpClient _http = new(new RetryAfterHandler(new SocketsHttpHandler
     {
         ConnectCallback = (context, cancellation) => PoolSocketStream.ConnectAsync(context.DnsEndPoint, cancellation),
         AllowAutoRedirect = false,
@@ -28,7 +28,7 @@ internal sealed class S3Connection(string bucket, S3Config config) : IDisposable
         // S3 closes a connection that is idle for 20 s, and its addresses change.
         PooledConnectionIdleTimeout = TimeSpan.FromSeconds(10),
         PooledConnectionLifetime = TimeSpan.FromMinutes(5),
-    })
+    }))
     {
         Timeout = Timeout.InfiniteTimeSpan,
     };

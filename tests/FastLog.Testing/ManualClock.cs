@@ -62,6 +62,18 @@ public sealed class ManualClock : TimeProvider
     public bool RunNext(long untilMs) =>
         RunNextBy((untilMs * TimeSpan.TicksPerMillisecond) - Volatile.Read(ref _dayTicks));
 
+    /// <summary>Goes to what is due next and runs it, if that is within some time. Otherwise no time passes.</summary>
+    public bool TryRunWithin(long durationMs)
+    {
+        long due;
+        lock (_gate)
+        {
+            due = _alarms.Min?.Due ?? long.MaxValue;
+        }
+
+        return due <= GetTimestamp() + (durationMs * TimeSpan.TicksPerMillisecond) && RunNextBy(due);
+    }
+
     private bool RunNextBy(long until)
     {
         Alarm next;

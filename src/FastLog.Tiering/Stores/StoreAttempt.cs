@@ -21,6 +21,12 @@ internal sealed class StoreAttempt(StoreCall call, TimeProvider time) : IDisposa
     /// <summary>A step has used up its retries, so the call gets no more.</summary>
     public bool HasFailedStep { get; private set; }
 
+    /// <summary>How long the server wants to be left alone; zero if it has not said.</summary>
+    public TimeSpan AskedPause { get; private set; }
+
+    /// <summary>Reports a server's Retry-After.</summary>
+    public static void NoteAskedPause(TimeSpan pause) => Current.Value?.AskedPause = pause;
+
     /// <summary>Reports that bytes have moved, or that a piece of the work is done.</summary>
     public static void NoteProgress() => Current.Value?.RestartTimer();
 

@@ -21,7 +21,7 @@ internal sealed class StoreCall(int stallMsMax, TimeSpan firstPause, TimeProvide
     public async Task RunAsync(
         Func<StoreAttempt, Task> askAsync, Predicate<IOException>? isRepeatable, CancellationToken cancellation)
     {
-        var retries = new StoreRetries(firstPause, isMidway: _hasFinishedStep);
+        var retries = new StoreRetries(firstPause, stallMsMax, isMidway: _hasFinishedStep);
         while (await TryAsync().ConfigureAwait(false) is { } pause)
         {
             await Task.Delay(pause, time, cancellation).ConfigureAwait(false);
@@ -40,7 +40,7 @@ internal sealed class StoreCall(int stallMsMax, TimeSpan firstPause, TimeProvide
             catch (IOException failure) when (!attempt.HasFailedStep && isRepeatable?.Invoke(failure) != false)
             {
                 var jitter = NodeEnvironment.Current.Random.NextDouble();
-                if (retries.PauseAfter(failure, attempt.HasStalled, jitter) is { } next)
+                if (retries.PauseAfter(failure, attempt.HasStalled, attempt.AskedPause, jitter) is { } next)
                 {
                     return next;
                 }

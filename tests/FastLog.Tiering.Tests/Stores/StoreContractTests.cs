@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using FastLog.Metadata.Images;
 using FastLog.Records;
 using FastLog.Testing.Stores;
@@ -12,6 +13,7 @@ namespace FastLog.Tiering.Tests.Stores;
 public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite) : IAsyncDisposable
 {
     private readonly ScratchDirectory _directory = new(isInMemory: true);
+    private readonly ManualClock _clock = new();
     private StoreProxy? _proxy;
 
     public static TheoryData<string> Kinds => ["file", "s3", "azure", "throttled s3", "throttled azure"];
@@ -200,14 +202,42 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
         Assert.Equal([names.OfStart(7)], await ListAllAsync(store, names.Prefix));
     }
 
+    [Theory]
+    [InlineData("throttled s3", "6")]
+    [InlineData("throttled azure", "6")]
+    [InlineData("throttled s3", "Tue, 01 Jan 2030 00:00:06 GMT")]
+    public async Task A_retry_waits_as_long_as_the_server_asks(string kind, string retryAfter)
+    {
+        using var store = await OpenAsync(kind);
+        await store.PutAsync("t/0/a", BytesOf(1), None);
+        var busy = (StoreFault.Answer)StoreFault.SlowDown with
+        {
+            Headers = [$"Retry-After: {retryAfter}", "Date: Tue, 01 Jan 2030 00:00:00 GMT"],
+        };
+        ConcurrentQueue<long> askedMs = [];
+        _proxy!.Fault = _ =>
+        {
+            askedMs.Enqueue(_clock.NowMs);
+            return askedMs.Count == 1 ? busy : StoreFault.None;
+        };
+        var listing = store.ListAsync("t/", null, None);
+
+        // The clock moves only for the pause: the timer for a stall is due much later.
+        await Wait.UntilAsync(() => listing.IsCompleted || _clock.TryRunWithin(StallMsMax / 2));
+
+        Assert.Equal(["t/0/a"], await listing);
+        Assert.InRange(askedMs.Last() - askedMs.First(), 6_000, 7_500);
+    }
+
     private async Task<IObjectStore> OpenAsync(string kind) => kind switch
     {
         "file" => Open($"fastlog.remote.storage.url={new Uri(_directory.Path).AbsoluteUri}"),
         "s3" => Open((await minio.GetAsync()).Settings($"a b+c=ü/{Guid.NewGuid():N}")),
         "azure" => Open(AzuriteServer.Settings($"a b+c=ü/{Guid.NewGuid():N}", await azurite.GetPortAsync())),
         "throttled s3" when await minio.GetAsync() is var server =>
-            Watch(Open(server.Settings($"{Guid.NewGuid():N}", Throttle(server.Port)))),
-        _ => Watch(Open(AzuriteServer.Settings($"{Guid.NewGuid():N}", Throttle(await azurite.GetPortAsync())))),
+            Watch(Open(server.Settings($"{Guid.NewGuid():N}", Throttle(server.Port))), _clock),
+        _ => Watch(
+            Open(AzuriteServer.Settings($"{Guid.NewGuid():N}", Throttle(await azurite.GetPortAsync()))), _clock),
     };
 
     private int Throttle(int serverPort)

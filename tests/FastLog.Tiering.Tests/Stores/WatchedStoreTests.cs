@@ -106,6 +106,54 @@ public sealed class WatchedStoreTests : IDisposable
         }
     }
 
+    [Theory, InlineData("s3"), InlineData("azure")]
+    public async Task A_slow_upload_is_not_a_stalled_one(string kind)
+    {
+        const int HalfBytes = 2 << 20;
+        using var server = new TcpListener(IPAddress.Loopback, 0);
+        server.Server.ReceiveBufferSize = 128 << 10;
+        server.Start();
+        using var store = Watch(Open(SettingsOf(kind, ((IPEndPoint)server.LocalEndpoint).Port)), _clock);
+        var writing = store.PutAsync("a", new byte[2 * HalfBytes], None);
+        using var client = await server.AcceptTcpClientAsync();
+        using var requests = new StreamReader(client.GetStream(), Encoding.Latin1);
+        List<string> head;
+        while (!(head = await ReadHeadAsync())[0].StartsWith("PUT", StringComparison.Ordinal))
+        {
+            await AnswerAsync("200 OK", "Content-Length: 0");
+        }
+
+        // No buffer holds half of the body, so the store must send between the two pauses.
+        await AnswerAsync("100 Continue");
+        await requests.ReadBlockAsync(new char[1]);
+        _clock.Advance(StallMsMax - 1);
+        await requests.ReadBlockAsync(new char[HalfBytes]);
+        _clock.Advance(StallMsMax - 1);
+        await requests.ReadBlockAsync(new char[HalfBytes - 1]);
+        var checksum = head.Where(line => line.StartsWith("x-amz-checksum", StringComparison.Ordinal));
+        await AnswerAsync(["201 Created", "Content-Length: 0", .. checksum]);
+
+        await writing;
+        Assert.Equal(0, store.FailuresCountOf(StoreRequest.Put));
+
+        async Task<List<string>> ReadHeadAsync() =>
+            await requests.ReadLineAsync() is [_, ..] line ? [line, .. await ReadHeadAsync()] : [];
+
+        ValueTask AnswerAsync(params string[] lines) => client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(
+            $"HTTP/1.1 {string.Join("\r\n", lines)}\r\nETag: \"1\"\r\nx-ms-request-id: 1\r\n\r\n"));
+    }
+
+    [Theory, InlineData(-5, 100), InlineData(0, 100), InlineData(6, 6_000), InlineData(86_400, StallMsMax)]
+    public void A_server_may_lengthen_a_pause_up_to_a_limit(int askedSeconds, int pauseMs)
+    {
+        var retries = new StoreRetries(TimeSpan.FromMilliseconds(100), StallMsMax, isMidway: false);
+
+        var pause = retries.PauseAfter(
+            StoreFailure.Busy("503"), hasStalled: false, TimeSpan.FromSeconds(askedSeconds), jitter: 0);
+
+        Assert.Equal(TimeSpan.FromMilliseconds(pauseMs), pause);
+    }
+
     private static string[] SettingsOf(string kind, int port) =>
         kind == "azure" ? AzuriteServer.Settings("slow", port) : MinioServer.SettingsAt("slow", port);
 
