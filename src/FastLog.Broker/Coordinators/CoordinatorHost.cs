@@ -115,7 +115,7 @@ internal sealed class CoordinatorHost : IAsyncDisposable
                 if (_node.Replicas.Find(topic, i) is { } partition)
                 {
                     logs[i] = known.Find(log => ReferenceEquals(log.Partition, partition))
-                        ?? new PartitionCoordinatorLog(partition, readBytesMax);
+                        ?? new PartitionCoordinatorLog(partition, readBytesMax) { FindRivals = () => _node.Rivals };
                 }
             }
 

@@ -31,6 +31,6 @@ internal static class FetchApis
         Api.OfBrokers(
             ApiKey.OffsetForLeaderEpoch,
             Parts(Topic(Describe, ClusterAction)),
-            broker => new OffsetForLeaderEpochHandler(broker.Node.Replicas)),
+            broker => new OffsetForLeaderEpochHandler(broker.Node.Replicas, () => broker.Node.Rivals)),
     ];
 }

@@ -1,14 +1,16 @@
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Requests;
+using FastLog.Broker.Topics;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Replication;
 using FastLog.Replication.Partitions;
 using FastLog.Security.Authorization;
 
 namespace FastLog.Broker.Fetching;
 
 /// <summary>OffsetForLeaderEpoch: where an epoch ends in our log, so that a reader notices a truncation (KIP-320).</summary>
-internal sealed class OffsetForLeaderEpochHandler(ReplicaRegistry replicas)
+internal sealed class OffsetForLeaderEpochHandler(ReplicaRegistry replicas, Func<Rivals> rivals)
     : RequestHandler<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>
 {
     protected override bool IsOfNode(OffsetForLeaderEpochRequest request) => request.ReplicaId >= 0;
@@ -24,7 +26,7 @@ internal sealed class OffsetForLeaderEpochHandler(ReplicaRegistry replicas)
             var refusal = context.Check(AclResourceType.Topic, topic.Topic);
             foreach (var asked in topic.Partitions)
             {
-                Answer(topicEntry.Partitions.Add(), topic.Topic, asked, refusal);
+                Answer(topicEntry.Partitions.Add(), topic.Topic, asked, refusal, IsOfNode(request), context);
             }
         }
 
@@ -35,7 +37,9 @@ internal sealed class OffsetForLeaderEpochHandler(ReplicaRegistry replicas)
         OffsetForLeaderEpochResponse.EpochEndOffset entry,
         string topic,
         OffsetForLeaderEpochRequest.OffsetForLeaderPartition asked,
-        ErrorCode refusal)
+        ErrorCode refusal,
+        bool isOfNode,
+        in RequestContext context)
     {
         entry.Partition = asked.Partition;
         entry.LeaderEpoch = -1;
@@ -45,6 +49,13 @@ internal sealed class OffsetForLeaderEpochHandler(ReplicaRegistry replicas)
             : partition is null ? replicas.WhyMissing(topic, asked.Partition)
             : partition.MayAdoptEpochs() ? ErrorCode.NotLeaderOrFollower
             : partition.CheckLeaderEpoch(asked.CurrentLeaderEpoch);
+        if (error == ErrorCode.None && !isOfNode && partition!.MayBeReplaced(rivals()))
+        {
+            // A consumer would take the old end for a truncation, or for proof that there was none.
+            error = ErrorCode.NotLeaderOrFollower;
+            LeaderHints.CloseIfTurnedAway(partition, context);
+        }
+
         entry.ErrorCode = error;
         if (error == ErrorCode.None)
         {

@@ -59,7 +59,7 @@ internal sealed class ConsumerGroupDescribeHandler(GroupCoordinator groups)
     private Task<ConsumerGroupDescribeResponse.DescribedGroup> DescribeAsync(string id, RequestContext context) =>
         context.CheckNamedGroup(id) is not ErrorCode.None and var refusal
             ? Task.FromResult(Failed(id, refusal))
-            : groups.Shards.AskAsync<ConsumerGroupDescribeResponse.DescribedGroup>(
+            : groups.Shards.ReadAsync<ConsumerGroupDescribeResponse.DescribedGroup>(
                 id, (shard, turn, reply) => shard.DescribeConsumerGroup(turn, id, reply), error => Failed(id, error));
 
     private static ConsumerGroupDescribeResponse.DescribedGroup Failed(string id, ErrorCode error) =>

@@ -32,7 +32,7 @@ internal sealed class DescribeGroupsHandler(GroupCoordinator groups)
     private Task<DescribeGroupsResponse.DescribedGroup> DescribeAsync(string id, RequestContext context) =>
         context.Check(AclResourceType.Group, id) is not ErrorCode.None and var refusal
             ? Task.FromResult(new DescribeGroupsResponse.DescribedGroup { GroupId = id, ErrorCode = refusal })
-            : groups.Shards.AskAsync<DescribeGroupsResponse.DescribedGroup>(
+            : groups.Shards.ReadAsync<DescribeGroupsResponse.DescribedGroup>(
                 id,
                 (shard, turn, reply) => shard.DescribeGroup(turn, context.Version, id, reply),
                 error => new() { GroupId = id, ErrorCode = error });

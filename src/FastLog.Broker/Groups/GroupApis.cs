@@ -34,8 +34,7 @@ internal static class GroupApis
         Api.OfBrokers(
             ApiKey.OffsetFetch,
             Parts(Group(Describe), Topic(Describe)),
-            broker => new OffsetFetchHandler(
-                broker.Coordinators.Groups, () => broker.View.Image, () => broker.Node.Rivals)),
+            broker => new OffsetFetchHandler(broker.Coordinators.Groups, () => broker.View.Image)),
         Api.OfBrokers(
             ApiKey.OffsetDelete,
             Parts(Group(Delete), Topic(Read)),

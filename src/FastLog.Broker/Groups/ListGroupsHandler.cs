@@ -19,6 +19,12 @@ internal sealed class ListGroupsHandler(CoordinatorHost coordinators)
 
         // A partition that is led here since a moment may have no shard yet.
         await coordinators.Followed.ConfigureAwait(false);
+        if (coordinators.Groups.Shards.MayAnyBeReplaced)
+        {
+            response.ErrorCode = ErrorCode.CoordinatorNotAvailable;
+            return response;
+        }
+
         var listings = await coordinators.Groups.Shards
             .AskAllAsync((shard, turn, reply) => shard.ListGroups(turn, reply), ShardAnswer.Failed<GroupListing>)
             .ConfigureAwait(false);

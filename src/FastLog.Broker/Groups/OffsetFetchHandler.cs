@@ -5,13 +5,12 @@ using FastLog.Metadata.Images;
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
-using FastLog.Replication;
 using FastLog.Security.Authorization;
 
 namespace FastLog.Broker.Groups;
 
 /// <summary>OffsetFetch: committed offsets, of one group up to version 7 and of many from version 8 (KIP-709).</summary>
-internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataImage> image, Func<Rivals> rivals)
+internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataImage> image)
     : RequestHandler<OffsetFetchRequest, OffsetFetchResponse>
 {
     private const short FirstVersionOfManyGroups = 8;
@@ -107,13 +106,7 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
     private async Task<OffsetFetchResponse.OffsetFetchResponseGroup> FetchAsync(
         OffsetFetchRequest.OffsetFetchRequestGroup group, bool mustBeStable)
     {
-        if (groups.Shards.FindRunner(group.GroupId)?.Log is PartitionCoordinatorLog log
-            && log.Partition.MayBeReplaced(rivals()))
-        {
-            return new() { GroupId = group.GroupId, ErrorCode = ErrorCode.NotCoordinator };
-        }
-
-        var fetched = await groups.Shards.AskAsync<OffsetFetchResponse.OffsetFetchResponseGroup>(
+        var fetched = await groups.Shards.ReadAsync<OffsetFetchResponse.OffsetFetchResponseGroup>(
             group.GroupId,
             (shard, turn, reply) => shard.OffsetProtocol.Fetch(turn, group, mustBeStable, reply),
             error => new() { GroupId = group.GroupId, ErrorCode = error }).ConfigureAwait(false);

@@ -2,6 +2,7 @@ using System.Buffers;
 using FastLog.Coordination.Runtime;
 using FastLog.Platform;
 using FastLog.Protocol;
+using FastLog.Replication;
 using FastLog.Replication.Partitions;
 using FastLog.Storage;
 
@@ -15,6 +16,9 @@ internal sealed class PartitionCoordinatorLog(Partition partition, int readBytes
     /// <summary>The partition.</summary>
     public Partition Partition { get; } = partition;
 
+    /// <summary>Gives the brokers that could have been elected without this one learning it.</summary>
+    public Func<Rivals> FindRivals { get; init; } = () => Rivals.None;
+
     public long StartOffset => Partition.LogStartOffset;
 
     public long EndOffset => Partition.EndOffsetFor(ReadIsolation.LogEnd);
@@ -22,6 +26,8 @@ internal sealed class PartitionCoordinatorLog(Partition partition, int readBytes
     public int LeaderEpoch => Partition.LeaderEpoch;
 
     public bool IsFailed => Partition.Failure != ErrorCode.None;
+
+    bool ICoordinatorLog.MayBeReplaced => Partition.MayBeReplaced(FindRivals());
 
     IDiskQueue? ICoordinatorLog.Disk => Partition.Disk;
 

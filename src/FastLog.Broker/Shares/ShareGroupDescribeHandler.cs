@@ -40,7 +40,7 @@ internal sealed class ShareGroupDescribeHandler(GroupCoordinator groups)
             return Failed(id, refusal);
         }
 
-        var described = await groups.Shards.AskAsync<ShareGroupDescribeResponse.DescribedGroup>(
+        var described = await groups.Shards.ReadAsync<ShareGroupDescribeResponse.DescribedGroup>(
             id,
             (shard, turn, reply) => turn.Answer(reply, shard.ShareProtocol.Describe(turn, id)),
             error => Failed(id, error)).ConfigureAwait(false);

@@ -62,7 +62,7 @@ internal sealed class StreamsGroupDescribeHandler(GroupCoordinator groups, Strea
             return Failed(id, ErrorCode.UnsupportedVersion, reason);
         }
 
-        var described = await groups.Shards.AskAsync<DescribedGroup>(
+        var described = await groups.Shards.ReadAsync<DescribedGroup>(
             id, (shard, turn, reply) => shard.StreamsProtocol.Describe(turn, id, reply), error => Failed(id, error))
             .ConfigureAwait(false);
         var names = described.Topology?.Subtopologies?.SelectMany(TopicsOf) ?? [];

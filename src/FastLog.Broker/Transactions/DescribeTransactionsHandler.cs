@@ -46,7 +46,7 @@ internal sealed class DescribeTransactionsHandler(IBrokerView broker, Transactio
         }
 
         return await transactions.Coordinator.Shards
-            .AskAsync<Described>(
+            .ReadAsync<Described>(
                 id,
                 (shard, turn, reply) => shard.Describe(turn, id, reply),
                 error => new Described { TransactionalId = id, ErrorCode = error })

@@ -31,6 +31,12 @@ internal sealed class ListTransactionsHandler(CoordinatorHost coordinators)
 
         // A partition that is led here since a moment may have no shard yet.
         await coordinators.Followed.ConfigureAwait(false);
+        if (coordinators.Transactions.Coordinator.Shards.MayAnyBeReplaced)
+        {
+            response.ErrorCode = ErrorCode.CoordinatorNotAvailable;
+            return response;
+        }
+
         var listings = await coordinators.Transactions.Coordinator.Shards
             .AskAllAsync<TransactionListing>(
                 (shard, turn, reply) => shard.List(turn, request, reply), ShardAnswer.Failed<TransactionListing>)

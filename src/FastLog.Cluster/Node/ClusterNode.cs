@@ -102,6 +102,8 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     /// <inheritdoc cref="NodeWatch.Rivals"/>
     internal Rivals Rivals => _watched?.Watch.Rivals ?? Rivals.None;
 
+    Rivals IBrokerNode.Rivals => Rivals;
+
     /// <inheritdoc cref="Verdict.IsOutOfDate"/>
     internal bool IsOutOfDate => _watched?.Watch.Verdict.IsOutOfDate ?? false;
 

@@ -2,6 +2,7 @@ using FastLog.Configs;
 using FastLog.Metadata.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
+using FastLog.Replication;
 using FastLog.Replication.Partitions;
 
 namespace FastLog.Cluster.Node;
@@ -27,6 +28,9 @@ public interface IBrokerNode
 
     /// <inheritdoc cref="ClusterNode.Config"/>
     BrokerConfig Config => LiveConfig.In(Image);
+
+    /// <inheritdoc cref="ClusterNode.Rivals"/>
+    internal Rivals Rivals => Rivals.None;
 
     /// <inheritdoc cref="ClusterNode.AskBrokerAsync"/>
     Task<TResponse> AskBrokerAsync<TResponse>(int brokerId, IRequest<TResponse> request, CancellationToken cancellation)

@@ -25,6 +25,9 @@ public interface ICoordinatorLog
     /// <summary>Whether the partition can be written to no more: it failed, was deleted, or is led elsewhere.</summary>
     bool IsFailed { get; }
 
+    /// <summary>Whether a majority could have given the partition another leader without this broker knowing.</summary>
+    internal bool MayBeReplaced => false;
+
     /// <summary>Where <see cref="Read"/> is to run; null for a log that never waits.</summary>
     internal IDiskQueue? Disk => null;
 

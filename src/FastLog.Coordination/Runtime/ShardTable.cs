@@ -32,6 +32,9 @@ public sealed class ShardTable<TShard>(Func<TShard> newShard, ShardRunnerOptions
     /// <summary>For how long a shard has waited for its disk, and which one.</summary>
     internal QueueProgress Progress { get; } = new(QueueKind.Coordinator, options.Contents);
 
+    /// <summary>Whether a list of what all shards keep may be that of the past.</summary>
+    internal bool MayAnyBeReplaced => Runners.Any(runner => runner.Log is { IsFailed: false, MayBeReplaced: true });
+
     /// <summary>Follows which partitions of the coordinator's topic are led here, and by which logs.</summary>
     /// <param name="logs">
     /// By partition; null for one that is not led here. Empty while the topic does not exist.
@@ -99,6 +102,14 @@ public sealed class ShardTable<TShard>(Func<TShard> newShard, ShardRunnerOptions
         string id, Action<TShard, Turn, Action<TAnswer>> ask, Func<ErrorCode, TAnswer> fail) =>
         options.Background.ExpectAsync<TAnswer>(reply =>
             Run(id, (shard, turn) => ask(shard, turn, reply), error => reply(fail(error))));
+
+    /// <summary>The same for a question that writes nothing. No commit shows then that the shard is still led here, so
+    /// one that may be replaced refuses.</summary>
+    internal Task<TAnswer> ReadAsync<TAnswer>(
+        string id, Action<TShard, Turn, Action<TAnswer>> ask, Func<ErrorCode, TAnswer> fail) =>
+        FindRunner(id) is { Log.MayBeReplaced: true }
+            ? Task.FromResult(fail(ErrorCode.NotCoordinator))
+            : AskAsync(id, ask, fail);
 
     /// <summary>Asks every shard, whatever ids it keeps.</summary>
     /// <param name="ask">Has a shard answer.</param>

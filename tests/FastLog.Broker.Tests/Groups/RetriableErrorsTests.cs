@@ -6,7 +6,6 @@ using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
-using FastLog.Replication;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -36,7 +35,7 @@ public sealed class RetriableErrorsTests
     {
         using var groups = CoordinatorOn(new UnderReplicatedLog(endOffset: 0, Task.CompletedTask));
         await using var host = new HandlerHost(
-            new OffsetFetchHandler(groups, () => Metadata.Images.MetadataImage.Empty(""), () => Rivals.None));
+            new OffsetFetchHandler(groups, () => Metadata.Images.MetadataImage.Empty("")));
         using var client = host.Connect();
         var ofOne = new OffsetFetchRequest { GroupId = "g" };
         var topic = ofOne.EnsureTopics().Add();

@@ -119,7 +119,7 @@ internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
                 Rivals = () => Rivals,
             },
             new ListOffsetsHandler(Replicas, () => Rivals),
-            new OffsetForLeaderEpochHandler(Replicas),
+            new OffsetForLeaderEpochHandler(Replicas, () => Rivals),
             new DeleteRecordsHandler(Replicas, _wheel),
         ];
         versions.Advertise(handlers);

@@ -210,6 +210,7 @@ public sealed class ReplacedLeaderTests
         s.Write(1);
         s.CommitOffset(1);
         s.Expect(s.AskEndOffset(1) == (ErrorCode.None, 1) && s.AskGroupOffset(1) == (ErrorCode.None, 1));
+        s.Expect(s.TryAskEpochEnd(1) == ErrorCode.None && s.TryAskForGroups(1) == (ErrorCode.None, ErrorCode.None));
     }
 
     private static void GoOnWithBrokerTwo(Scenario s)
@@ -224,6 +225,9 @@ public sealed class ReplacedLeaderTests
         s.Expect(s.AskEndOffset(1).Error == ErrorCode.NotLeaderOrFollower);
         s.Wait(DisconnectMs);
         s.Expect(s.AskGroupOffset(1).Error == ErrorCode.NotCoordinator);
+        s.Expect(s.TryAskForGroups(1) == (ErrorCode.CoordinatorNotAvailable, ErrorCode.NotCoordinator));
+        s.Expect(s.TryAskEpochEnd(1) == ErrorCode.NotLeaderOrFollower);
+        s.Wait(DisconnectMs);
         s.Expect(LedByBrokerOne(s).All(led => led.IsLeading));
     }
 

@@ -66,6 +66,21 @@ internal sealed partial class Scenario
         return (answer.ErrorCode, answer.Topics is [{ Partitions: [var found] }] ? found.CommittedOffset : -1);
     }
 
+    /// <summary>Asks a broker where the first leader epoch ends.</summary>
+    public ErrorCode TryAskEpochEnd(int brokerId)
+    {
+        var request = new OffsetForLeaderEpochRequest { ReplicaId = -1 };
+        var topic = request.Topics.Add();
+        topic.Topic = BrokerCluster.Topic;
+        topic.Partitions.Add().CurrentLeaderEpoch = -1;
+        return Ask(brokerId, request).Topics[0].Partitions[0].ErrorCode;
+    }
+
+    /// <summary>Has a broker list its groups, and describe the scenario's.</summary>
+    public (ErrorCode OfList, ErrorCode OfDescription) TryAskForGroups(int brokerId) => (
+        Ask(brokerId, new ListGroupsRequest()).ErrorCode,
+        Ask(brokerId, new DescribeGroupsRequest { Groups = { Group } }).Groups[0].ErrorCode);
+
     /// <summary>The group commits an offset, as soon as its coordinator is ready.</summary>
     public void CommitOffset(long offset)
     {
