@@ -1,7 +1,6 @@
 using FastLog.Cluster.Health;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
-using FastLog.Replication;
 using FastLog.Replication.Partitions;
 
 namespace FastLog.Cluster.Failover;

@@ -6,7 +6,6 @@ using FastLog.Metadata.Images;
 using FastLog.Network;
 using FastLog.Platform;
 using FastLog.Records;
-using FastLog.Replication;
 using FastLog.Replication.Partitions;
 using FastLog.Security.Connecting;
 using Microsoft.Extensions.Logging;

@@ -4,7 +4,6 @@ using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
-using FastLog.Replication;
 using FastLog.Replication.Partitions;
 using Microsoft.Extensions.Logging;
 

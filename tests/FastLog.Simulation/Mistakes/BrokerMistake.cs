@@ -1,5 +1,4 @@
 using FastLog.Protocol;
-using FastLog.Replication;
 using FastLog.Replication.Context;
 using FastLog.Simulation.Brokers;
 using FastLog.Simulation.Machines;
