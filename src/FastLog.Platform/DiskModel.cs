@@ -27,13 +27,14 @@ internal sealed class DiskModel
     private const double TrialGrowth = 1.25;
 
     /// <summary>A tenth too many requests costs three times as much rate as a tenth too few.</summary>
-    private const double RequestsShare = 0.92;
+    private const double RequestsShare = 0.94;
+    private const int LastingPairsMin = 6;
     private const int RestPairsMin = 6;
-    private const int RestPairsMax = 150;
+    private const int RestPairsMax = 300;
+    private const int AssumedRestPairs = 50;
 
     private const double TrustPerSaturatedSecond = 10;
-    private const double AssumedTrustSeconds = 60;
-    private const double TrustSecondsMax = 120;
+    private const double TrustSecondsMax = 60;
 
     /// <summary>So long after the trust has ended, the device is offered about twice its limit.</summary>
     private const double ProbeSeconds = 20;
@@ -44,14 +45,18 @@ internal sealed class DiskModel
 
     private readonly double[] _lastRates = new double[4];
     private DiskWindow _before;
+    private DiskWindow _pairBefore;
+
+    /// <summary>Where a shortfall began that is put down to a lack of requests; null while there is none.</summary>
+    private DiskWindow? _shortOfRequests;
     private (double Last, double Earlier) _commitSeconds;
     private long _windowsCount;
     private long _saturatedCount;
     private double _heldRate;
     private double _trustSeconds;
     private double _earnedTrustSeconds;
-    private double _mostRequests;
     private double _shortfallBefore;
+    private int _shortPairs;
     private int _restPairs;
     private int _nextRestPairs = RestPairsMin;
 
@@ -74,19 +79,13 @@ internal sealed class DiskModel
     /// <summary>Then even a small saving may take all requests that the device has.</summary>
     private bool HasFewRequests => Limit.Requests < (1 - Noise) * Limit.Bytes / FirstRequestBytes;
 
-    /// <summary>Starts again from what the settings or the last run say. Unknown figures change nothing.</summary>
+    /// <summary>Starts again from what the settings or the last run say.</summary>
     public void Assume(DiskLimit limit)
     {
-        SetLimit(limit.Bytes > 0 ? limit.Bytes : Limit.Bytes, limit.Requests > 0 ? limit.Requests : Limit.Requests);
-        if (limit.Bytes > 0)
-        {
-            _trustSeconds = _earnedTrustSeconds = AssumedTrustSeconds;
-        }
-
-        if (limit.Requests > 0)
-        {
-            (_mostRequests, _restPairs) = (0, RestPairsMax / 3);
-        }
+        SetLimit(limit.Bytes, limit.Requests);
+        ForgetTrials();
+        _trustSeconds = _earnedTrustSeconds = limit.Bytes > 0 ? TrustSecondsMax : 0;
+        _restPairs = limit.Requests > 0 ? AssumedRestPairs : 0;
     }
 
     public void NoteCommit(double seconds)
@@ -103,6 +102,12 @@ internal sealed class DiskModel
         _trustSeconds -= window.HeldWorkBack || window.SavedShare > 0 ? window.Seconds : 0;
         _saturatedCount =
             window is { IsSaturated: true, BytesPerSecond: >= BytesPerSecondMin } ? _saturatedCount + 1 : 0;
+
+        // A trial costs latency. So it waits for a lasting queue, and the first moments of a new load bring none.
+        if (_saturatedCount == 0 && (_restPairs > 0 || (_pairBefore.SavedShare > 0 && window.IdleShare > 0.8)))
+        {
+            _restPairs = Math.Max(_restPairs, 2 * RestPairsMin);
+        }
 
         // The first saturated window uses up the volume's burst. The others count in pairs that agree.
         if (_saturatedCount > 1 && _saturatedCount % 2 == 1
@@ -138,7 +143,7 @@ internal sealed class DiskModel
             {
                 // The requests are learned again from below. Too many would hide how many bytes the device takes.
                 (_trustSeconds, _earnedTrustSeconds) = (-ProbeSeconds, 0);
-                (_mostRequests, _restPairs, _nextRestPairs) = (0, 0, RestPairsMin);
+                ForgetTrials();
             }
 
             SetLimit(_heldRate, isAnotherDevice ? 0 : Limit.Requests * _heldRate / Limit.Bytes);
@@ -155,6 +160,11 @@ internal sealed class DiskModel
         {
             SetLimit(rate, Limit.Requests);
         }
+        else if (_shortOfRequests is { } began && HaveFewerRequestsNotHelped(began, saturated))
+        {
+            SetLimit(rate, began.RequestsPerSecond);
+            ForgetTrials();
+        }
         else if (saturated.SavedShare > (HasFewRequests ? 0 : Noise))
         {
             LearnRequests(saturated, shortfall);
@@ -162,7 +172,7 @@ internal sealed class DiskModel
         else if (shortfall > ShortfallMax)
         {
             SetLimit(Math.Max(rate, (1 - FallMax) * Limit.Bytes), Limit.Requests);
-            _earnedTrustSeconds = 0;
+            (_earnedTrustSeconds, _restPairs) = (0, Math.Min(_restPairs, RestPairsMin));
         }
         else if (!saturated.HeldWorkBack)
         {
@@ -172,8 +182,16 @@ internal sealed class DiskModel
             _restPairs = Math.Max(0, _restPairs - 1);
         }
 
-        _shortfallBefore = shortfall - saturated.IdleShare;
+        (_pairBefore, _shortfallBefore) = (saturated, shortfall - saturated.IdleShare);
+        (_shortPairs, _shortOfRequests) = _shortfallBefore > 2 * Noise ? (_shortPairs + 1, _shortOfRequests) : default;
     }
+
+    /// <summary>Then the device is at the limit of its bytes, which was taken for too high.</summary>
+    private static bool HaveFewerRequestsNotHelped(in DiskWindow before, in DiskWindow after) =>
+        1 - (after.RequestsPerSecond / before.RequestsPerSecond) is > ShortfallMax and var fall
+        && Math.Abs((after.BytesPerSecond / before.BytesPerSecond) - 1) < fall / 5;
+
+    private void ForgetTrials() => (_restPairs, _nextRestPairs, _shortOfRequests) = (0, RestPairsMin, null);
 
     /// <summary>
     /// While the planner spends requests, a device that falls short of its bytes has run out of them. More are tried
@@ -182,28 +200,28 @@ internal sealed class DiskModel
     private void LearnRequests(in DiskWindow saturated, double shortfall)
     {
         var rate = saturated.RequestsPerSecond;
-        var isRecord = rate > (1 + ShortfallMax) * _mostRequests;
+        var isRising = rate > (1 + ShortfallMax) * _pairBefore.RequestsPerSecond;
         var requests = Limit.Requests;
 
         // Bytes that nobody has asked for show no lack of requests.
         var lasting = Math.Min(shortfall - saturated.IdleShare, _shortfallBefore);
+
+        // Requests are worthwhile while they cost less than half of what they save.
         var worthwhile = Math.Min(FallMax, (HasFewRequests ? Noise / 2 : Noise) + (saturated.SavedShare / 2));
         var isTrial = _restPairs == 0;
-        (_mostRequests, _restPairs) = (Math.Max(_mostRequests, rate), Math.Max(0, _restPairs - 1));
-        if (lasting > worthwhile)
+        var isShort = shortfall > 2 * Noise && !isRising;
+        _restPairs = Math.Max(0, _restPairs - 1);
+        if (lasting > worthwhile || (isShort && lasting > 2 * Noise && (isTrial || _shortPairs >= LastingPairsMin)))
         {
-            // The requests cost more than half of what they save.
-            requests = _mostRequests = Math.Clamp(rate, (1 - FallMax) * requests, requests);
+            var done = Math.Min(rate, (rate + _pairBefore.RequestsPerSecond) / 2);
+            requests = RequestsShare * Math.Clamp(done, requests / 2, requests);
         }
-        else if (shortfall > 2 * Noise && !isRecord)
-        {
-            requests = lasting > 2 * Noise ? Math.Min(requests, RequestsShare * _mostRequests) : requests;
-        }
-        else if (isTrial && shortfall <= worthwhile)
+        else if (isTrial ? !isShort && shortfall <= worthwhile : _restPairs == 0)
         {
             requests = Math.Max(requests, TrialGrowth * rate);
         }
 
+        _shortOfRequests ??= requests < Limit.Requests ? saturated : null;
         if (isTrial && requests < Limit.Requests)
         {
             (_restPairs, _nextRestPairs) = (_nextRestPairs, Math.Min(RestPairsMax, 5 * _nextRestPairs));

@@ -11,21 +11,33 @@ internal sealed class KnownDiskLimit(DiskLimitFile file, DiskDevice device)
 
     private readonly Lock _storing = new();
     private DiskLimit _stored;
+
+    /// <summary>Guards the fields below. Nothing waits for the disk under it.</summary>
+    private readonly Lock _lock = new();
     private DiskLimit _configured;
+    private DiskLimit _measured;
+    private DiskLimit _assumed;
 
     /// <summary>A figure that no device has would take long to unlearn, so it counts as unknown.</summary>
-    public void Load()
+    public void Load(DiskLimit fallback)
     {
         _stored = file.ReadOrEmpty();
-        device.Assume(_stored.Bytes is >= BytesPerSecondMin and <= BytesPerSecondMax ? _stored : default);
+        device.Assume(_stored.Bytes is >= BytesPerSecondMin and <= BytesPerSecondMax ? _stored : fallback);
     }
 
     /// <summary>Takes log.disk.bytes.per.second and log.disk.iops when they have changed. It does not wait.</summary>
     public void Configure(DiskLimit limit)
     {
-        if (limit != _configured)
+        lock (_lock)
         {
-            device.Assume(_configured = limit);
+            if (limit != _configured)
+            {
+                var measured = Measured();
+                device.Assume(new(
+                    limit.Bytes > 0 ? limit.Bytes : measured.Bytes,
+                    limit.Requests > 0 ? limit.Requests : measured.Requests));
+                (_configured, _assumed) = (limit, device.Limit);
+            }
         }
     }
 
@@ -33,7 +45,7 @@ internal sealed class KnownDiskLimit(DiskLimitFile file, DiskDevice device)
     {
         lock (_storing)
         {
-            var limit = device.Limit;
+            var limit = Measured();
             if ((Differ(limit.Bytes, _stored.Bytes) || Differ(limit.Requests, _stored.Requests))
                 && file.TryWrite(limit))
             {
@@ -42,5 +54,14 @@ internal sealed class KnownDiskLimit(DiskLimitFile file, DiskDevice device)
         }
 
         static bool Differ(double now, double before) => Math.Abs(now - before) > StoredChangeMin * before;
+    }
+
+    /// <summary>A limit that only a setting gave is not kept, so it ends when the setting is deleted.</summary>
+    private DiskLimit Measured()
+    {
+        lock (_lock)
+        {
+            return _measured = device.Limit is var limit && limit != _assumed ? limit : _measured;
+        }
     }
 }

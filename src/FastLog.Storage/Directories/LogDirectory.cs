@@ -262,8 +262,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         }
 
         RemoveLeftovers();
-        DiskLimit.Load();
-        Disk.Device.Assume(_options.DiskLimit);
+        DiskLimit.Load(_options.DiskLimit);
         Space.Reserve.Fill();
         foreach (string name in _files.ListDirectories(DirectoryPath))
         {

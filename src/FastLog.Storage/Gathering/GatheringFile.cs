@@ -256,10 +256,13 @@ internal sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadabl
         file.Dispose();
     }
 
-    // In proportion to the file, or many small logs would reserve far more than they hold.
-    private static long AheadBytes(long position, long writeBytes) => Math.Clamp(
+    // In proportion to the file, or many small logs would reserve far more than they hold. Direct writes get
+    // whole extents soon, since each reservation costs requests that a device at its limit lacks.
+    private long AheadBytes(long position, long writeBytes) => Math.Clamp(
         Math.Clamp(
-            position / 4, ReservedWritesMin * writeBytes, Math.Max(ExtentBytes, ReservedWritesMax * writeBytes)),
+            _isDirect ? 8 * position : position / 4,
+            ReservedWritesMin * writeBytes,
+            Math.Max(ExtentBytes, ReservedWritesMax * writeBytes)),
         ReserveBytesMin,
         ReserveBytesMax);
 

@@ -46,6 +46,23 @@ public sealed class KnownDiskLimitTests
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_deleted_setting_leaves_only_what_was_learned(bool hasLearned)
+    {
+        var before = hasLearned ? Learned : default;
+        Device.Assume(before);
+
+        _stand.Directory.DiskLimit.Configure(new(5e6, 100));
+        _stand.Directory.DiskLimit.Configure(default);
+        Assert.Equal(before, Device.Limit);
+
+        _stand.Directory.DiskLimit.Configure(new(5e6, 100));
+        await _stand.RestartCleanly();
+        Assert.Equal(before, Device.Limit);
+    }
+
+    [Theory]
     [InlineData("")]
     [InlineData("\0\0\0\0")]
     [InlineData("0\n0\n")]

@@ -28,6 +28,21 @@ public sealed class DiskModelTests
         Assert.InRange(volume.Device.Limit.Bytes, 115e6, 135e6);
     }
 
+    [Theory]
+    [InlineData(1.1)]
+    [InlineData(1.2)]
+    [InlineData(1.5)]
+    public void Bytes_that_were_taken_for_too_many_are_not_put_down_to_a_lack_of_requests(double bytesFactor)
+    {
+        var volume = new ModelVolume(seed: 1) { LogBytes = 16_000, Jitter = 0.05 };
+        volume.Device.Assume(new(bytesFactor * Usual.Bytes, 2_000));
+
+        volume.Run(seconds: 15);
+
+        Assert.InRange(volume.Device.Limit.Bytes, 120e6, 130e6);
+        Assert.InRange(volume.Device.Limit.Requests, 2_500, 3_800);
+    }
+
     [Fact]
     public void The_limit_settles_at_the_bytes_of_a_volume_and_a_little_below_its_requests()
     {

@@ -91,8 +91,6 @@ public sealed class CommitPlanningTests
     {
         var volume = new ModelVolume(seed) { AddsTimes = true, BytesPerSecond = 800e6, WritesPerSecond = 10_000 };
 
-        // A disk that is new to the model is first taken for a volume. The journal alone gives 306 MB/s.
-        Assert.InRange(volume.Run(seconds: 60).Megabytes, 297, 310);
         Assert.InRange(volume.Run(seconds: 120).JournalShare, 0.98, 1);
     }
 
@@ -151,9 +149,8 @@ public sealed class CommitPlanningTests
         volume.Run(seconds: 10);
         Assert.NotNull(volume.Load.BytesPerWrite);
 
-        // A limit is trusted for two minutes at most.
         volume.BytesPerSecond = 500e6;
-        volume.Run(seconds: 140);
+        volume.Run(seconds: 75);
 
         Assert.Equal(1, volume.Run(seconds: 10).JournalShare);
     }

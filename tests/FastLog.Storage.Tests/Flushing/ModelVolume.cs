@@ -53,7 +53,7 @@ internal sealed class ModelVolume
     /// <summary>The share by which a round may be quicker or slower than the caps say.</summary>
     public double Jitter { get; set; } = 0.25;
 
-    /// <summary>How often the aim of the plan has moved by more than a tenth.</summary>
+    /// <summary>How often the aim of the plan has changed.</summary>
     public int ChangesCount { get; private set; }
 
     public CommitLoad Load => _planning.Load;
@@ -66,7 +66,7 @@ internal sealed class ModelVolume
         {
             var (records, journaled) = RunRound();
             (recordBytes, journalBytes) = (recordBytes + records, journalBytes + journaled);
-            if ((Load.BytesPerWrite ?? 0) is var aim && Math.Abs(aim - _aim) > _aim / 10)
+            if ((Load.BytesPerWrite ?? 0) is var aim && Math.Abs(aim - _aim) > 1)
             {
                 (_aim, ChangesCount) = (aim, ChangesCount + 1);
             }

@@ -30,6 +30,7 @@ internal sealed class CommitPlanning(PlannerScale scale, DiskDevice device)
     private double _slowUntil;
     private (long Moved, long Unplanned, long WrittenBack) _counted;
     private bool _isBusy;
+    private bool _isOverLimit;
     private bool _hasSavedMuch;
 
     /// <summary>Whether the last round has saved the device bytes, and lately that has come to much.</summary>
@@ -41,8 +42,8 @@ internal sealed class CommitPlanning(PlannerScale scale, DiskDevice device)
     /// <summary>The rate of the records that were committed in the last window.</summary>
     public double RecordBytesPerSecond { get; private set; }
 
-    /// <summary>Whether the load fits the device only because bytes are saved.</summary>
-    public bool IsDeviceTheLimit => _bytesPerWrite is not null || _hasSavedMuch;
+    /// <summary>Whether both copies of the load would not fit the device.</summary>
+    public bool IsDeviceTheLimit => _isOverLimit || _hasSavedMuch;
 
     public CommitLoad Load { get; private set; }
 
@@ -50,7 +51,10 @@ internal sealed class CommitPlanning(PlannerScale scale, DiskDevice device)
     public void BeginRound(bool writesTwice)
     {
         _window.RoundsCount++;
-        _bytesPerWrite = writesTwice && _owedSeconds > SavingSecondsMin ? BalancedWriteBytes() : null;
+        _isOverLimit = writesTwice && _owedSeconds > SavingSecondsMin;
+
+        // With fewer requests than one for each entry of the journal, saving costs as much as it gains.
+        _bytesPerWrite = _isOverLimit && BalancedWriteBytes() is var size && size <= scale.EntryBytesMax ? size : null;
         SavesBytes = false;
     }
 
@@ -83,7 +87,7 @@ internal sealed class CommitPlanning(PlannerScale scale, DiskDevice device)
             var slowSeconds = ended - (began - _slowUntil < (ended - began) / 2 ? _slowUntil : began);
 
             // A device that queues takes fewer commits, which must not pass for a load that fits again.
-            _owedSeconds += _bytesPerWrite is null ? 0 : slowSeconds / 2;
+            _owedSeconds += _isOverLimit ? slowSeconds / 2 : 0;
             _window.SlowSeconds += slowSeconds;
             _window.SlowStepsCount++;
             _slowUntil = ended;
@@ -102,7 +106,8 @@ internal sealed class CommitPlanning(PlannerScale scale, DiskDevice device)
         _window.UnplannedBytes += unplanned - _counted.Unplanned;
         var writtenBack = device.WrittenBackBytes;
         Owe(writtenBack - _counted.WrittenBack);
-        _owedSeconds = Math.Clamp(_owedSeconds - passed, 0, Math.Max(OwedSecondsMax, 4 * RoundMs / 1000));
+        _owedSeconds =
+            Math.Clamp(_owedSeconds - passed, -CreditSeconds(), Math.Max(OwedSecondsMax, 4 * RoundMs / 1000));
         (_seconds, _isBusy, _counted) = (seconds, isBusy, (moved, unplanned, writtenBack));
         if (_window.Seconds * 1000 >= scale.WindowMs)
         {
@@ -113,6 +118,10 @@ internal sealed class CommitPlanning(PlannerScale scale, DiskDevice device)
             _window = default;
         }
     }
+
+    /// <summary>After a short stall the records come all at once, although their rate fits the device.</summary>
+    private double CreditSeconds() => OwedSecondsMax
+        * (device.UsableBytesPerSecond is > 0 and var rate ? Math.Min(1, 2 * RecordBytesPerSecond / rate) : 0);
 
     private void Owe(long bytes) =>
         _owedSeconds += device.UsableBytesPerSecond is > 0 and var rate ? bytes / (WritesShareMax * rate) : 0;
