@@ -55,15 +55,14 @@ public sealed partial class LogDirectory
             return 0;
         // A log deleted meanwhile must not leave its start to one of the same name that is made later; nor one that was cut,
         // which may have started anew below it.
-        bool isRemembered;
         lock (_changeLock)
         {
             found.RemoveAll(entry => Find(entry.Log.Partition) != entry.Log);
-            isRemembered = Checkpoints.TryWriteLogStarts(found
+            _ = Checkpoints.TryWriteLogStarts(found
                 .Where(entry => entry.Log.Set.CutsCount == entry.Plan.CutsCount)
                 .Select(entry => (entry.Log.Set, entry.Plan.LogStartOffset)));
         }
-        return found.Sum(entry => Try(() => (int?)entry.Log.Retention.RemoveOldSegments(entry.Plan, isRemembered)) ?? 0);
+        return found.Sum(entry => Try(() => (int?)entry.Log.Retention.RemoveOldSegments(entry.Plan)) ?? 0);
     }
 
     // A log that goes away while retention looks at it is no failure, and one that has no room, or a file that may not be

@@ -76,10 +76,7 @@ internal sealed class LogCuts(SegmentSet set, LogCommits commits, LogProducers p
 
         producers.KeepProducers(set.Segments.FloorIndex(offset));
         set.RaiseNotedStart(offset);
-        using (set.PauseAppends())
-        {
-            StartAt(offset);
-        }
+        StartAt(offset);
     }
 
     /// <summary>The same after a cut, which may also lower the start.</summary>
@@ -88,6 +85,24 @@ internal sealed class LogCuts(SegmentSet set, LogCommits commits, LogProducers p
     /// <summary>Moves the log's start, which the caller makes durable, and removes whole segments below it.</summary>
     /// <returns>How many segments went.</returns>
     public int StartAt(long offset)
+    {
+        int count;
+        using (set.PauseAppends())
+        {
+            set.ThrowIfUnusable();
+            count = MoveStart(offset);
+        }
+
+        // Left to the next commit, this sync would take all logs of a retention check off the journal at once.
+        if (count > 0)
+        {
+            set.Store.SyncDirectory();
+        }
+
+        return count;
+    }
+
+    private int MoveStart(long offset)
     {
         if (offset > set.LogStartOffset)
         {
@@ -112,8 +127,6 @@ internal sealed class LogCuts(SegmentSet set, LogCommits commits, LogProducers p
             set.Store.Remove(segment, set.Config.FileDeleteDelayMs);
             set.Store.Snapshot(segment.BaseOffset).DeleteUnsynced();
         }
-        using (set.InMemory())
-            set.HasUnsyncedNames = true;
     }
 
     /// <summary>Cuts within the log; false, and nothing is changed, when it would end before its start.</summary>

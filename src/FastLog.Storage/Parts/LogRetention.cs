@@ -24,7 +24,7 @@ internal sealed class LogRetention(SegmentSet set, LogProducers producers, LogRo
         if (FindOldSegments(highWatermark) is not { } plan)
             return 0;
         set.RunLocked(() => set.RaiseNotedStart(plan.LogStartOffset));
-        return RemoveOldSegments(plan, isRemembered: true);
+        return RemoveOldSegments(plan);
     }
 
     /// <summary>How far into a range retention would delete now if <see cref="SegmentSet.TieredEndOffset"/> let it.</summary>
@@ -74,17 +74,15 @@ internal sealed class LogRetention(SegmentSet set, LogProducers producers, LogRo
         return plan;
     }
 
-    /// <summary>Removes what was found.</summary>
-    /// <param name="plan">What was found.</param>
-    /// <param name="isRemembered">
-    /// The start is durable. If not, for lack of space, the names are synced here: they go from the oldest on, so a crash
-    /// before that leaves a log that starts a little earlier, and one after it the log as it is told to be.
-    /// </param>
+    /// <summary>
+    /// Removes what was found, also if a lack of space kept its start from being written. The segments go from the
+    /// oldest on, so a crash before their names are synced leaves a log that starts a little earlier.
+    /// </summary>
     /// <returns>How many segments went.</returns>
-    public int RemoveOldSegments(RetentionPlan plan, bool isRemembered)
+    public int RemoveOldSegments(RetentionPlan plan)
     {
         int removed = 0;
-        set.RunLocked(() =>
+        set.RunBesideAppends(() =>
         {
             if (plan.CutsCount != set.CutsCount)
             {
@@ -93,8 +91,6 @@ internal sealed class LogRetention(SegmentSet set, LogProducers producers, LogRo
                 return;
             }
             removed = cuts.StartAt(plan.LogStartOffset);
-            if (!isRemembered)
-                set.Store.SyncDirectory();
         });
         return removed;
     }

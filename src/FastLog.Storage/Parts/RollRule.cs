@@ -7,6 +7,10 @@ namespace FastLog.Storage;
 /// <param name="NowMs">The time of the append.</param>
 internal readonly record struct RollRule(long SizeInBytes, long LastOffset, long MaxTimestampMs, long NowMs)
 {
+    /// <summary>The least that Kafka allows for segment.bytes.</summary>
+    private const int SegmentBytesMin = 1024 * 1024;
+    private const int EarlyBytesMax = 16 * 1024 * 1024;
+
     /// <summary>Whether the batches do not belong into a segment that is ready and held.</summary>
     public bool IsDue(LogSegment active, TopicPartition partition, LogConfig config) =>
         LastOffset - active.BaseOffset > int.MaxValue
@@ -22,15 +26,23 @@ internal readonly record struct RollRule(long SizeInBytes, long LastOffset, long
             ? MaxTimestampMs - active.FirstTimestampMs
             : NowMs - active.CreatedMs;
         return active.SizeInBytes > 0
-            && (active.SizeInBytes > config.SegmentBytes - SizeInBytes
-                || ageMs > config.RollMs - JitterMs(partition, active.BaseOffset, config));
+            && (IsFull(active, partition, config.SegmentBytes)
+                || ageMs > config.RollMs - Jitter(partition, active, Math.Min(config.SegmentJitterMs, config.RollMs)));
+    }
+
+    // Partitions that fill at the same rate would all roll at once, and their syncs would hold up every commit. So
+    // each segment ends a little early, by an amount of its own.
+    private bool IsFull(LogSegment active, TopicPartition partition, int segmentBytes)
+    {
+        var spareBytes = segmentBytes - SizeInBytes - active.SizeInBytes;
+        var earlyBytesMax = Math.Clamp((segmentBytes - SegmentBytesMin) / 3, 0, EarlyBytesMax);
+        return spareBytes < earlyBytesMax && spareBytes < Jitter(partition, active, earlyBytesMax);
     }
 
     // Spread by a hash instead of a random number: the same log rolls at the same places again.
-    private static long JitterMs(TopicPartition partition, long baseOffset, LogConfig config)
+    private static long Jitter(TopicPartition partition, LogSegment active, long jitterMax)
     {
-        var jitterMsMax = Math.Min(config.SegmentJitterMs, config.RollMs);
-        if (jitterMsMax <= 0)
+        if (jitterMax <= 0)
         {
             return 0;
         }
@@ -42,7 +54,7 @@ internal readonly record struct RollRule(long SizeInBytes, long LastOffset, long
         }
 
         hash = (hash ^ (ulong)partition.Partition) * 1099511628211;
-        hash = (hash ^ (ulong)baseOffset) * 1099511628211;
-        return (long)((hash >>> 1) % (ulong)jitterMsMax);
+        hash = (hash ^ (ulong)active.BaseOffset) * 1099511628211;
+        return (long)((hash >>> 1) % (ulong)jitterMax);
     }
 }

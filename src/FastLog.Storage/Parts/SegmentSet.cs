@@ -370,7 +370,7 @@ internal sealed class SegmentSet : ISegmentsOwner
         }
     }
 
-    private void ThrowIfUnusable()
+    public void ThrowIfUnusable()
     {
         if (!IsUsable)
         {

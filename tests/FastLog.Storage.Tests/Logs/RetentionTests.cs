@@ -171,7 +171,7 @@ public sealed class RetentionTests
         LogStand stand = Write(new LogConfig { SegmentBytes = 400, RetentionBytes = 400 });
         RetentionPlan plan = stand.Log.Retention.FindOldSegments(RecordsCount)!.Value;
         stand.Log.TruncateTo(3);
-        Assert.Equal(0, stand.Log.Retention.RemoveOldSegments(plan, isRemembered: true));
+        Assert.Equal(0, stand.Log.Retention.RemoveOldSegments(plan));
         Assert.Equal((0, 3), (stand.Log.LogStartOffset, stand.Log.LogEndOffset));
         stand.CutPower(survival: 0);
         Assert.Equal((0, 3), (stand.Log.LogStartOffset, stand.Log.LogEndOffset));
