@@ -33,7 +33,8 @@ internal sealed class ListTransactionsHandler(CoordinatorHost coordinators)
         await coordinators.Followed.ConfigureAwait(false);
         if (coordinators.Transactions.Coordinator.Shards.MayAnyBeReplaced)
         {
-            response.ErrorCode = ErrorCode.CoordinatorNotAvailable;
+            // Java's admin client retries no other error here.
+            response.ErrorCode = ErrorCode.CoordinatorLoadInProgress;
             return response;
         }
 

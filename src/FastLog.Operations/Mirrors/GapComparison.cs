@@ -13,6 +13,9 @@ internal sealed class GapComparison(MirrorLink link)
     private const int ReadBytesMax = 1 << 20;
     private const int ReadsPerTurnMax = 256;
 
+    // The notes of a mirror are limited, and groups need most of them.
+    private const int NotesMax = 5_000;
+
     private readonly ConcurrentDictionary<TopicAndPartition, GapSearch> _searches = [];
 
     public async Task<Comparison> CompareAsync(MirrorView view, CancellationToken cancellationToken)
@@ -42,11 +45,14 @@ internal sealed class GapComparison(MirrorLink link)
 
         async Task<List<Difference>> ApplyAsync()
         {
+            // A switched topic keeps its notes, since the mirror takes it back after a rehearsed failover.
+            var topics = view.Mirror.Topics.Select(topic => topic.Name).ToHashSet();
             var wanted =
-                notes.FindAll(one => copying.Contains(one.Partition.Topic) && !found.ContainsKey(one.Partition));
+                notes.FindAll(one => topics.Contains(one.Partition.Topic) && !found.ContainsKey(one.Partition));
             wanted.AddRange(found.Values.SelectMany(one => one.Notes));
+            var added = wanted.Except(notes).Take(NotesMax - notes.Count);
             var changes = notes.Except(wanted).Select(note => MirrorNotes.Gaps.Set(note.Name, null))
-                .Concat(wanted.Except(notes).Select(note => MirrorNotes.Gaps.Set(note.Name)))
+                .Concat(added.Select(note => MirrorNotes.Gaps.Set(note.Name)))
                 .OrderBy(change => change.Key, StringComparer.Ordinal);
             await link.NoteAsync(changes, cancellationToken).ConfigureAwait(false);
             return differences;

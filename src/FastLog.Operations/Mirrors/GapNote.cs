@@ -21,7 +21,7 @@ internal sealed record GapNote(TopicAndPartition Partition, Guid TopicId, Offset
     {
         var topic = lost.Partition.Topic;
         var mirrors = (await here.ListMirrorsAsync(cancellationToken).ConfigureAwait(false)).Mirrors;
-        if (mirrors.FirstOrDefault(one => one.Topics.Any(copy => copy.IsCopying && copy.Name == topic)) is { } mirror)
+        if (mirrors.FirstOrDefault(one => one.Topics.Any(copy => copy.Name == topic)) is { } mirror)
         {
             var id = (await here.DescribeTopicAsync(topic, cancellationToken).ConfigureAwait(false)).Id;
             var note = new GapNote(lost.Partition, id, new(lost.FirstOffset, lost.EndOffset));

@@ -65,6 +65,10 @@ internal sealed partial class MirroredPartition(
 
     private bool IsComplete => _follower is { Problem: null } && Log.LogEndOffset >= _sourceEnd;
 
+    private bool MayHaveGaps => !Log.Config.IsCompacted
+        && _route.Source?.Compaction.IsCompacted(partition.Replica.Topic) != true
+        && (Log.MayHaveGaps || partition.Replica.Remote?.Segments.Exists(segment => segment.IsGap) == true);
+
     // The shorter time counts, because the copy's may be what the source had before a pause.
     private long? TombstonesKeptMs => (_route.Source?.Compaction.TombstonesKeptMs(Replica.Topic), Log.Config) switch
     {
@@ -259,7 +263,7 @@ internal sealed partial class MirroredPartition(
             NoteQuiet();
             var lagMs = context.NowMs - (_committed.CompleteMs == long.MinValue ? _ledSinceMs : _committed.CompleteMs);
             data.LagMs = IsComplete && lagMs < FreshMs ? 0 : Math.Max(1, lagMs);
-            data.MayHaveGaps = Log.MayHaveGaps && TombstonesKeptMs is null;
+            data.MayHaveGaps = MayHaveGaps;
             data.Problem ??= _fault ?? _route.Place.Problem ?? FindStall() ?? _follower?.Problem;
             data.State = (sbyte)((_fault ?? Recorded.Fault) is not null || _route.Place.IsLost ? MirrorState.Failed
                 : _route.Source is null ? (MirrorState)data.State

@@ -21,11 +21,13 @@ internal sealed class SourceCompaction(ReplicationContext context)
     // The listing waits for this answer, and so does the change to a new leader of the source.
     private static readonly TimeSpan AnswerTimeMax = TimeSpan.FromSeconds(5);
 
-    private readonly ConcurrentDictionary<string, long?> _keptMs = [];
+    private readonly ConcurrentDictionary<string, (bool IsCompacted, long? KeptMs)> _topics = [];
     private (string[]? Topics, long AtMs) _asked;
 
     /// <summary>Null when the source does not compact the topic, or does not show its configs.</summary>
-    public long? TombstonesKeptMs(string topic) => _keptMs.GetValueOrDefault(topic);
+    public long? TombstonesKeptMs(string topic) => _topics.GetValueOrDefault(topic).KeptMs;
+
+    public bool IsCompacted(string topic) => _topics.GetValueOrDefault(topic).IsCompacted;
 
     /// <summary>Asks the source, unless it has lately answered for the same topics.</summary>
     public async Task RefreshAsync(NodeConnection connection, string[] topics, CancellationToken stopping)
@@ -68,10 +70,10 @@ internal sealed class SourceCompaction(ReplicationContext context)
             var isCompacted = ValueOf(PolicyKey)?.Contains("compact", StringComparison.Ordinal) == true;
 
             // Redpanda shows -1 where it keeps tombstones for ever.
-            _keptMs[result.ResourceName] =
+            _topics[result.ResourceName] =
                 isCompacted && long.TryParse(ValueOf(KeptKey), CultureInfo.InvariantCulture, out var ms) && ms >= 0
-                    ? ms
-                    : null;
+                    ? (true, ms)
+                    : (isCompacted, null);
 
             string? ValueOf(string key) => result.Configs.FirstOrDefault(one => one.Name == key)?.Value;
         }

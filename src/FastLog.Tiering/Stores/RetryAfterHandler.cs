@@ -8,12 +8,10 @@ internal sealed class RetryAfterHandler(HttpMessageHandler transport) : Delegati
         HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var response = await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
-
-        // A date counts from the server's own time, since the clocks may differ.
-        if (response is { IsSuccessStatusCode: false, Headers.RetryAfter: { } asked }
-            && (asked.Delta ?? (asked.Date - response.Headers.Date)) is { } pause)
+        if (response is { IsSuccessStatusCode: false, Headers.RetryAfter: { } asked })
         {
-            StoreAttempt.NoteAskedPause(pause);
+            // A date counts from the server's own time if it gives that, since the clocks may differ.
+            StoreAttempt.NoteAskedPause(now => asked.Delta ?? (asked.Date!.Value - (response.Headers.Date ?? now)));
         }
 
         return response;

@@ -24,8 +24,11 @@ internal sealed class StoreAttempt(StoreCall call, TimeProvider time) : IDisposa
     /// <summary>How long the server wants to be left alone; zero if it has not said.</summary>
     public TimeSpan AskedPause { get; private set; }
 
-    /// <summary>Reports a server's Retry-After.</summary>
-    public static void NoteAskedPause(TimeSpan pause) => Current.Value?.AskedPause = pause;
+    private DateTimeOffset Now => time.GetUtcNow();
+
+    /// <summary>Reports a server's Retry-After, as a pause from the time of day.</summary>
+    public static void NoteAskedPause(Func<DateTimeOffset, TimeSpan> pauseFrom) =>
+        Current.Value?.AskedPause = pauseFrom(Current.Value.Now);
 
     /// <summary>Reports that bytes have moved, or that a piece of the work is done.</summary>
     public static void NoteProgress() => Current.Value?.RestartTimer();
