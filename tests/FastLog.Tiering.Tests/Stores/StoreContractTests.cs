@@ -203,17 +203,15 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
     }
 
     [Theory]
-    [InlineData("throttled s3", "6")]
-    [InlineData("throttled azure", "6")]
-    [InlineData("throttled s3", "Tue, 01 Jan 2030 00:00:06 GMT")]
-    public async Task A_retry_waits_as_long_as_the_server_asks(string kind, string retryAfter)
+    [InlineData("throttled s3", "Retry-After: 6")]
+    [InlineData("throttled azure", "Retry-After: 6")]
+    [InlineData("throttled s3", "Retry-After: Tue, 14 Nov 2023 22:13:26 GMT")]
+    [InlineData("throttled azure", "Retry-After: Tue, 01 Jan 2030 00:00:06 GMT", "Date: Tue, 01 Jan 2030 00:00:00 GMT")]
+    public async Task A_retry_waits_as_long_as_the_server_asks(string kind, params string[] headers)
     {
         using var store = await OpenAsync(kind);
         await store.PutAsync("t/0/a", BytesOf(1), None);
-        var busy = (StoreFault.Answer)StoreFault.SlowDown with
-        {
-            Headers = [$"Retry-After: {retryAfter}", "Date: Tue, 01 Jan 2030 00:00:00 GMT"],
-        };
+        var busy = (StoreFault.Answer)StoreFault.SlowDown with { Headers = headers };
         ConcurrentQueue<long> askedMs = [];
         _proxy!.Fault = _ =>
         {
