@@ -291,6 +291,12 @@ internal sealed class GroupCommitFlusher
         IWorker? sleeper;
         lock (_gate)
         {
+            // Two callers of a flusher without threads may have chosen the same idle runner.
+            if (asked is not null && !step.IsEmpty)
+            {
+                return 0;
+            }
+
             if (_isStopping || !_schedule.TryBegin(step, asked ?? AllowedWork))
             {
                 runner.IsAwake = asked is null ? _schedule.IsPausing : runner.IsAwake;
