@@ -96,6 +96,15 @@ internal sealed class DiskDevice(TimeProvider time, CoreGauge? cores = null)
         }
     }
 
+    /// <summary>Takes time from the background classes, since commits have queued for more than their bytes.</summary>
+    public void CountQueued(double seconds)
+    {
+        lock (_lock)
+        {
+            _shares.ChargeDevice((long)(seconds * _shares.BytesPerSecond), Now);
+        }
+    }
+
     /// <summary>Counts writes that no commit waits for.</summary>
     public void CountWriteback(long bytes)
     {

@@ -86,8 +86,10 @@ internal sealed class CommitPlanning(PlannerScale scale, DiskDevice device)
             // The short pause between two slow steps is no rest.
             var slowSeconds = ended - (began - _slowUntil < (ended - began) / 2 ? _slowUntil : began);
 
-            // A device that queues takes fewer commits, which must not pass for a load that fits again.
-            _owedSeconds += _isOverLimit ? slowSeconds / 2 : 0;
+            // A device that queues takes fewer commits, which must not pass for a load that fits again, or for room
+            // that other work may use. Below the limit, a queue only uses up the credit.
+            _owedSeconds += _isOverLimit ? slowSeconds / 2 : Math.Clamp(-_owedSeconds, 0, slowSeconds / 2);
+            device.CountQueued(_isOverLimit ? slowSeconds / 2 : 0);
             _window.SlowSeconds += slowSeconds;
             _window.SlowStepsCount++;
             _slowUntil = ended;
