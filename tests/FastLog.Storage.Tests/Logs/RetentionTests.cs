@@ -166,6 +166,17 @@ public sealed class RetentionTests
     }
 
     [Fact]
+    public void A_log_stays_on_the_journal_after_retention()
+    {
+        var stand = Write(new LogConfig { SegmentBytes = 400, RetentionBytes = 400 });
+        stand.Flush();
+
+        Assert.InRange(stand.Log.DeleteOldSegments(RecordsCount), 1, RecordsCount);
+
+        Assert.True(stand.Log.Commits.MayUseJournal);
+    }
+
+    [Fact]
     public void A_log_cut_between_finding_and_removing_keeps_what_it_has()
     {
         LogStand stand = Write(new LogConfig { SegmentBytes = 400, RetentionBytes = 400 });
