@@ -18,7 +18,7 @@
 #   deploy-check.sh tls        TLS for a cluster that runs, and HTTPS
 #   deploy-check.sh uninstall  the pods of a release that is gone do not wait for each other
 #   deploy-check.sh namespace  a namespace that is deleted without an uninstall
-#   deploy-check.sh upgrade    from the last released chart, which it takes from Git
+#   deploy-check.sh upgrade    from the chart of 0.3.0, which it takes from Git
 #
 # The parts from probes to uninstall share one cluster when commas join them in this order, as in probes,outage.
 # The part namespace can take the place of uninstall.
