@@ -16,7 +16,7 @@ public sealed record TroubledReplica(TopicPartition Partition, LogEnd Floor)
     /// <summary>Whether its leader lacks records that are committed here.</summary>
     public bool RefusesLeader { get; init; }
 
-    /// <summary>Where its trusted records end; <see cref="LogEnd.None"/> when it cannot be read.</summary>
+    /// <summary>Where its log ends for an election; <see cref="LogEnd.None"/> when it cannot be read.</summary>
     public LogEnd End { get; init; } = LogEnd.None;
 
     /// <summary>What it knows to be committed; -1 when its log cannot be read.</summary>
@@ -32,7 +32,7 @@ public sealed record TroubledReplica(TopicPartition Partition, LogEnd Floor)
         .. from topic in image.Topics
            from index in Enumerable.Range(0, topic.PartitionsCount)
            where topic.Partitions[index].HasReplica(nodeId)
-           let found = Find(replicas, new TopicPartition(topic.Name, index), topic.Partitions[index])
+           let found = Find(nodeId, replicas, new TopicPartition(topic.Name, index), topic.Partitions[index])
            where found is not null
            select found,
     ];
@@ -55,7 +55,8 @@ public sealed record TroubledReplica(TopicPartition Partition, LogEnd Floor)
             "These replicas may have the only copy of the records that the leader lacks. If this persists, see the "
             + "broker's log, which names the offsets and says how to discard them.");
 
-    private static TroubledReplica? Find(ReplicaRegistry replicas, TopicPartition partition, PartitionImage image)
+    private static TroubledReplica? Find(
+        int nodeId, ReplicaRegistry replicas, TopicPartition partition, PartitionImage image)
     {
         if (replicas.DirectoryOf(partition) == DirectoryIds.Lost)
         {
@@ -75,7 +76,7 @@ public sealed record TroubledReplica(TopicPartition Partition, LogEnd Floor)
         return new(partition, image.Succession.Floor)
         {
             RefusesLeader = follower.RefusesLeader,
-            End = condition.TrustedEnd,
+            End = condition.EndInElection(image, nodeId),
             HighWatermark = condition.CommittedEnd,
         };
     }

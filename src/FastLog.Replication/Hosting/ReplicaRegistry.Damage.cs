@@ -52,6 +52,11 @@ public sealed partial class ReplicaRegistry
         }
     }
 
+    /// <summary>Whether <see cref="GiveUpDamaged"/> is about to take a replica. It reports nothing until then, because
+    /// the controller would take its end for that of an undamaged log.</summary>
+    internal bool IsAboutToBeLost(Replica replica) =>
+        replica.Condition.ContradictedOffset is not null && StandInFor(replica.Image) == StandIn.Holder;
+
     /// <summary>Gives up the replicas whose logs are in doubt. To be called every second.</summary>
     internal void GiveUpDamaged()
     {

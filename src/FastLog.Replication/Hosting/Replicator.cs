@@ -79,7 +79,8 @@ internal sealed class Replicator : IAsyncDisposable
         foreach (var replica in _replicas.Replicas)
         {
             if (replica.Following is { Partition.Failure: ErrorCode.None } follower
-                && (follower.RefusesLeader || replica.UnrecordedCut is not null || IsNeededForElection(replica)))
+                && (follower.RefusesLeader || replica.UnrecordedCut is not null || IsNeededForElection(replica))
+                && !_replicas.IsAboutToBeLost(replica))
             {
                 AddReport(heartbeat, replica, follower.LeaderEpoch).RefusesLeader = follower.RefusesLeader;
             }
@@ -202,9 +203,8 @@ internal sealed class Replicator : IAsyncDisposable
     {
         var report = heartbeat.Replicas.Add();
         (report.TopicId, report.PartitionIndex, report.LeaderEpoch) = (replica.TopicId, replica.Index, leaderEpoch);
-        var (image, condition) = (replica.Image, replica.Condition);
-        var isOnlyHolder = !image.HasSeveralHolders && image.Holders.Contains(Context.NodeId);
-        (report.LastEpoch, report.EndOffset) = condition.EndInElection(isOnlyHolder);
+        var condition = replica.Condition;
+        (report.LastEpoch, report.EndOffset) = condition.EndInElection(replica.Image, Context.NodeId);
         report.HighWatermark = condition.CommittedEnd;
         report.LostEndOffset = replica.TellsLostEnd(Context.NodeId) ? replica.LostEndOffset : -1;
         if (replica.UnrecordedCut is { } cut)

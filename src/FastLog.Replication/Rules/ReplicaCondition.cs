@@ -37,8 +37,9 @@ internal readonly record struct ReplicaCondition(LogEnd TrustedEnd, long Committ
         new(new LogEnd(remains.LastEpoch, remains.TrustedEnd), remains.PromisedEnd);
 
     /// <summary>
-    /// The end that an election compares: the trusted one. But an only holder counts with all that it serves. Otherwise
-    /// a lagging replica would seem to be longer, and its election would drop the valid records after the damage.
+    /// The end that an election compares: the trusted one. But a holder that stays served counts with its whole log.
+    /// Otherwise a lagging replica would seem longer, and its election would drop the valid records after the damage.
     /// </summary>
-    public LogEnd EndInElection(bool isOnlyHolder) => isOnlyHolder && ServedEnd is { } served ? served : TrustedEnd;
+    public LogEnd EndInElection(PartitionImage image, int nodeId) =>
+        ServedEnd is { } served && image.Holders.Contains(nodeId) ? served : TrustedEnd;
 }

@@ -36,12 +36,10 @@ public sealed class TrustedEndTests : IAsyncLifetime
         _scratch.Dispose();
     }
 
-    [Theory]
-    [InlineData(new[] { 1, 2 })]
-    [InlineData(new[] { 2 })]
-    public async Task Contradicted_records_count_neither_in_an_election_nor_in_health(int[] holders)
+    [Fact]
+    public async Task Contradicted_records_count_neither_in_an_election_nor_in_health()
     {
-        await LoseLeaderAsync(holders);
+        await LoseLeaderAsync(holders: [2]);
         Assert.Equal((LastEnd, LastEnd), ReportedEnds());
 
         Replica.NoteContradiction(FirstEnd.Offset);
@@ -62,12 +60,36 @@ public sealed class TrustedEndTests : IAsyncLifetime
     [Fact]
     public async Task The_only_holder_does_not_look_shorter_than_a_lagging_replica_in_an_election()
     {
+        LetControllerKnowDirectories();
         await LoseLeaderAsync(holders: [1]);
 
         Replica.NoteContradiction(FirstEnd.Offset);
 
-        Assert.Equal((LastEnd, FirstEnd), ReportedEnds());
+        Assert.Equal((LastEnd, LastEnd), ReportedEnds());
     }
+
+    [Fact]
+    public async Task A_holder_that_another_can_replace_reports_its_trusted_end_once_it_is_known_to_be_lost()
+    {
+        LetControllerKnowDirectories();
+        await LoseLeaderAsync(holders: [1, 2]);
+
+        Replica.NoteContradiction(FirstEnd.Offset);
+        Assert.Empty(Heartbeat().Replicas);
+
+        _broker.Replicas.GiveUpDamaged();
+        _controller.Change("t", change => change.Directories = [DirectoryIds.Lost, DirectoryIds.Unassigned]);
+        Assert.Equal((FirstEnd, FirstEnd), ReportedEnds());
+    }
+
+    private void LetControllerKnowDirectories() => _controller.Decide(_ =>
+    [
+        new FeatureLevelRecord
+        {
+            Name = FeatureLevels.MetadataVersion,
+            FeatureLevel = FeatureLevels.InitialMetadataVersion,
+        },
+    ]);
 
     private void Append() => Assert.Equal(
         ErrorCode.None,
@@ -80,11 +102,16 @@ public sealed class TrustedEndTests : IAsyncLifetime
         return Wait.UntilAsync(() => Replica.Following is not null);
     }
 
-    private (LogEnd InElection, LogEnd InHealth) ReportedEnds()
+    private BrokerHeartbeatRequest Heartbeat()
     {
         var heartbeat = new BrokerHeartbeatRequest();
         _broker.Replicator.AddReports(heartbeat);
-        var report = Assert.Single(heartbeat.Replicas);
+        return heartbeat;
+    }
+
+    private (LogEnd InElection, LogEnd InHealth) ReportedEnds()
+    {
+        var report = Assert.Single(Heartbeat().Replicas);
         var troubled = Assert.Single(TroubledReplica.FindAll(_broker.NodeId, _controller.Image, _broker.Replicas));
         return (new(report.LastEpoch, report.EndOffset), troubled.End);
     }
