@@ -17,7 +17,9 @@ public sealed class CycleTests
         var cycle = LargestCycle(
             Product.Project(project).Uses.Select(use => (use.User.FullName, use.TargetType.FullName)));
 
-        Assert.True(cycle.Count <= typesMax, $"{cycle.Count} types form a cycle:\n{string.Join('\n', cycle)}");
+        var text = $"{cycle.Count} types form a cycle: {string.Join(' ', cycle)}";
+        TestContext.Current.TestOutputHelper?.WriteLine(text);
+        Assert.True(cycle.Count <= typesMax, text);
     }
 
     [Fact]

@@ -25,6 +25,12 @@ public sealed class FolderLayerTests
     public void A_folder_uses_none_above_it(string project, string layers) =>
         Findings.AssertNone(UpwardUses(Product.Project(project), layers));
 
+    [Theory]
+    [InlineData("Mirroring < Tiering")]
+    [InlineData("Tiering < Mirroring")]
+    public void Mirroring_and_tiering_do_not_use_each_other(string order) => Findings.AssertNone(
+        UpwardUses(Product.Project("FastLog.Replication"), Replication.Replace("Mirroring Tiering", order)));
+
     [Fact]
     public void A_use_of_a_higher_layer_is_found() => Assert.Contains(
         "src/FastLog.Metadata/Control/Controller.cs uses MetadataImage of Images",
@@ -46,7 +52,7 @@ public sealed class FolderLayerTests
 
         return
             from use in project.Uses
-            let declaring = project.FileOf(use.TargetType)
+            let declaring = project.FileOf(use.Target)
             where use.File is not null && declaring is not null
             where layerOf[folderOf[declaring]] > layerOf[folderOf[use.File!]]
             select $"{Repository.Relative(use.File!.Path)} uses {use.TargetType.Name} of {folderOf[declaring]}";

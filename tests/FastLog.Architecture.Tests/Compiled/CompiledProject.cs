@@ -5,15 +5,14 @@ namespace FastLog.Architecture.Tests.Compiled;
 /// <summary>A project's assembly, with all that it uses of itself and of the other projects.</summary>
 internal sealed class CompiledProject
 {
-    private readonly List<SourceFile> _files;
     private readonly ILookup<string, SourceFile> _filesOfType;
 
     public CompiledProject(string folder, ModuleDefinition module, IReadOnlyCollection<ModuleDefinition> all)
     {
         Folder = folder;
         Module = module;
-        _files = [.. Repository.Files(folder, "*.cs").Select(path => new SourceFile(path))];
-        _filesOfType = _files.SelectMany(file => file.Types, (file, type) => (file, type))
+        Files = [.. Repository.Files(folder, "*.cs").Select(path => new SourceFile(path))];
+        _filesOfType = Files.SelectMany(file => file.Types, (file, type) => (file, type))
             .ToLookup(one => one.type, one => one.file);
         Uses = [.. CompiledUses(all).Concat(ConstantUses(all)).Distinct()];
     }
@@ -26,14 +25,27 @@ internal sealed class CompiledProject
 
     public IReadOnlyList<Use> Uses { get; }
 
-    public IReadOnlyList<SourceFile> Files => _files;
+    public IReadOnlyList<SourceFile> Files { get; }
 
     /// <summary>The assemblies that may see this one's internals.</summary>
     public IEnumerable<string> Friends => FriendsOf(Module);
 
-    /// <summary>The file that declares an outermost type; of a partial type, the one with the shortest name.</summary>
-    public SourceFile? FileOf(TypeDefinition type) =>
-        _filesOfType[NameOf(type)].MinBy(file => Path.GetFileName(file.Path).Length);
+    /// <summary>The file of a method's code. All else of a partial type counts to its shortest file name.</summary>
+    public SourceFile? FileOf(IMemberDefinition member)
+    {
+        var files = _filesOfType[NameOf(Use.Outermost(member))];
+        var code = member is MethodDefinition method && files.Count() > 1 ? FileNameOf(method) : null;
+        return files.FirstOrDefault(file => file.Name == code) ?? files.MinBy(file => file.Name.Length);
+    }
+
+    // The code of an async method or an iterator lies in the state machine that its attribute names.
+    private static string? FileNameOf(MethodDefinition method) => method.CustomAttributes
+        .Where(attribute => attribute.AttributeType.Name.EndsWith("StateMachineAttribute", StringComparison.Ordinal))
+        .SelectMany(attribute => ((TypeReference)attribute.ConstructorArguments[0].Value).Resolve().Methods)
+        .Prepend(method)
+        .SelectMany(code => code.DebugInformation.SequencePoints)
+        .Select(point => Path.GetFileName(point.Document.Url))
+        .FirstOrDefault();
 
     private static string NameOf(TypeDefinition type) => type.FullName.Split('`')[0];
 
@@ -48,20 +60,15 @@ internal sealed class CompiledProject
         return
             from type in Module.GetTypes()
             let user = Use.Outermost(type)
-            let home = FileOf(user)
             from part in type.Methods
-                .Select(method => (File: FileOf(user, method) ?? home, Targets: References.Of(method)))
-                .Append((File: home, Targets: References.Of(type)))
+                .Select(method => (File: FileOf(method), Targets: References.Of(method)))
+                .Append((File: FileOf(type), Targets: References.Of(type)))
             from reference in part.Targets
             where ours.Contains((reference as TypeReference ?? reference.DeclaringType).Scope.Name)
             let target = reference.Resolve()
             where target is not null
             select new Use(part.File, user, target);
     }
-
-    private SourceFile? FileOf(TypeDefinition type, MethodDefinition method) =>
-        _filesOfType[NameOf(type)].FirstOrDefault(file => Path.GetFileName(file.Path)
-            == Path.GetFileName(method.DebugInformation.SequencePoints.FirstOrDefault()?.Document.Url));
 
     // The compiler copies the value of a constant or of an enum's member, and leaves no reference.
     private IEnumerable<Use> ConstantUses(IReadOnlyCollection<ModuleDefinition> all)
@@ -72,7 +79,7 @@ internal sealed class CompiledProject
             .SelectMany(type => type.Fields.Where(field => field.IsLiteral && !field.IsPrivate))
             .ToLookup(field => $"{field.DeclaringType.Name}.{field.Name}");
         return
-            from file in _files
+            from file in Files
             from named in file.QualifiedNames()
             from constant in constants[named.Name].Take(1)
             from user in types[named.User]
