@@ -111,10 +111,11 @@ public sealed partial class DemoTests : IDisposable
         await using var demo = Start("--nodes", "2", "--sample");
         var console = (await LineAsync(demo, "Console: "))["Console: ".Length..];
 
+        // Only replication crosses wherever the leaders are. A client without a rack would add a note.
         await UntilAsync($"{console}/api/v1/zones", zones =>
             Rows(zones, "notes") is []
-            && Rows(zones, "remedies") is not []
-            && Rows(zones, "paths").Count(path => (long)path["betweenBytes"]! > 100_000) >= 3);
+            && Rows(zones, "flows").Any(flow => (string?)flow["path"] == "consume" && (long)flow["bytes"]! > 100_000)
+            && Rows(zones, "paths").Any(path => (long)path["betweenBytes"]! > 100_000));
 
         // The estimate itself also needs free cores.
         await UntilAsync($"{console}/api/v1/capacity", capacity => Rows(capacity, "brokers").Count(IsLoaded) == 2);
