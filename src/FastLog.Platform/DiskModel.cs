@@ -104,7 +104,8 @@ internal sealed class DiskModel
             window is { IsSaturated: true, BytesPerSecond: >= BytesPerSecondMin } ? _saturatedCount + 1 : 0;
 
         // A trial costs latency. So it waits for a lasting queue, and the first moments of a new load bring none.
-        if (_saturatedCount == 0 && (_restPairs > 0 || (_pairBefore.SavedShare > 0 && window.IdleShare > 0.8)))
+        var hasLoadEnded = _pairBefore.SavedShare > 0 && window.IdleShare > 1 - SwingMax;
+        if (_saturatedCount == 0 && (_restPairs > 0 || hasLoadEnded))
         {
             _restPairs = Math.Max(_restPairs, 2 * RestPairsMin);
         }
@@ -209,7 +210,10 @@ internal sealed class DiskModel
         // Requests are worthwhile while they cost less than half of what they save.
         var worthwhile = Math.Min(FallMax, (HasFewRequests ? Noise / 2 : Noise) + (saturated.SavedShare / 2));
         var isTrial = _restPairs == 0;
-        var isShort = shortfall > 2 * Noise && !isRising;
+
+        // Where the planner had no use for all requests, it takes more to show that they run out.
+        var wereSpent = rate / Limit.Requests > (1 - ShortfallMax) * saturated.BytesPerSecond / Limit.Bytes;
+        var isShort = shortfall > (wereSpent ? 2 * Noise : ShortfallMax) && !isRising;
         _restPairs = Math.Max(0, _restPairs - 1);
         if (lasting > worthwhile || (isShort && lasting > 2 * Noise && (isTrial || _shortPairs >= LastingPairsMin)))
         {
@@ -221,7 +225,7 @@ internal sealed class DiskModel
             requests = Math.Max(requests, TrialGrowth * rate);
         }
 
-        _shortOfRequests ??= requests < Limit.Requests ? saturated : null;
+        _shortOfRequests ??= requests < Limit.Requests && wereSpent ? saturated : null;
         if (isTrial && requests < Limit.Requests)
         {
             (_restPairs, _nextRestPairs) = (_nextRestPairs, Math.Min(RestPairsMax, 5 * _nextRestPairs));
