@@ -222,7 +222,7 @@ internal sealed class CommitSchedule(
         var usesJournal = _planning.ChoosesJournal(
             sizeInBytes,
             mayUseJournal: journal is { Failure: null } && log.MayUseJournal,
-            mayUseSegment: _writeOuts.AllowedBytes >= 0 || log.JournaledBytes <= PieceBytes / 2);
+            mayUseSegment: _writeOuts.AllowedBytes >= 0 || log.JournaledBytes <= 2L * sizeInBytes);
         if (!usesJournal)
         {
             _writeOuts.NoteSync(log);

@@ -12,7 +12,7 @@ internal sealed class CommitPlanning(PlannerScale scale, DiskDevice device)
     /// <summary>The shares of CommitLoad are means over about this time, so that advice does not come and go.</summary>
     private const double MeanSeconds = 10;
 
-    /// <summary>Bytes are saved while the device would need this long for all that is planned.</summary>
+    /// <summary>Bytes are saved while the device would need this long for both copies of what is committed.</summary>
     private const double SavingSecondsMin = 0.012;
     private const double OwedSecondsMax = 0.1;
 
@@ -63,13 +63,16 @@ internal sealed class CommitPlanning(PlannerScale scale, DiskDevice device)
         (var usesJournal, var cost, _planner) =
             _planner.Choose(sizeInBytes, mayUseJournal, _bytesPerWrite, mayUseSegment);
         _window.Planned += cost;
-        Owe(cost.DeviceBytes);
+        var savedBytes = 0L;
         if (mayUseJournal && !usesJournal && sizeInBytes <= new CommitPlanner(scale).PriceBytes)
         {
-            _window.SavedBytes += (2L * sizeInBytes) - cost.DeviceBytes;
+            savedBytes = (2L * sizeInBytes) - cost.DeviceBytes;
             SavesBytes = _hasSavedMuch;
         }
 
+        // Saved bytes count too. The plan would else change back and forth, and each change costs a write-out.
+        _window.SavedBytes += savedBytes;
+        Owe(cost.DeviceBytes + savedBytes);
         return usesJournal;
     }
 
