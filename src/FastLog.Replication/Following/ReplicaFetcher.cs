@@ -78,10 +78,6 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     private bool YieldsToCommits => _lane == FetchLane.CatchUp && _followers.Count > 0
         && !_followers.Exists(static follower => follower is FollowerReplica { HoldsUpProducers: true });
 
-    /// <summary>A device that was never seen at its limit is likely to take more than its piece suggests.</summary>
-    private int CatchUpBytes =>
-        (_disk.Device.UsableBytesPerSecond > 0 ? 1 : CatchUpPiecesMax) * _disk.Device.PieceBytes;
-
     /// <summary>Starts the fetchers of a share, one for each lane.</summary>
     public static IReadOnlyList<ReplicaFetcher> Start(ReplicaFetchers owner, int leaderId, DiskExecutor disk)
     {
@@ -389,7 +385,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         request.MinBytes = options.FetchBytesMin;
         // Other commits wait while the disk takes an answer. A mirror needs large ones all the same, for its distance.
         request.MaxBytes = YieldsToCommits && !_owner.IsForMirror
-            ? Math.Min(options.FetchBytesMax, CatchUpBytes)
+            ? Math.Min(options.FetchBytesMax, CatchUpPiecesMax * _disk.Device.PieceBytes)
             : options.FetchBytesMax;
         if (version >= 15)
         {
