@@ -84,7 +84,7 @@ internal sealed class SegmentSet : ISegmentsOwner
     /// <summary>Whether a thread of the disk works on the log's end, so that no append may go to memory.</summary>
     public bool AreAppendsPaused => _locks.AreAppendsPaused;
 
-    /// <summary>Whether a segment was made or removed since the log's folder was last synced.</summary>
+    /// <summary>Whether a segment was made since the log's folder was last synced.</summary>
     public bool HasUnsyncedNames { get; set; }
 
     /// <summary>How often the log was cut; bytes seen under another count may have been replaced.</summary>
