@@ -103,6 +103,12 @@ internal sealed class DiskModel
         _saturatedCount =
             window is { IsSaturated: true, BytesPerSecond: >= BytesPerSecondMin } ? _saturatedCount + 1 : 0;
 
+        // The first queue at the known limit ends the doubt in it, before a backlog can grow.
+        if (_trustSeconds < 0 && _saturatedCount > 0 && Math.Abs((window.BytesPerSecond / Limit.Bytes) - 1) < 2 * Noise)
+        {
+            _trustSeconds = _earnedTrustSeconds;
+        }
+
         // A trial costs latency. So it waits for a lasting queue, and the first moments of a new load bring none.
         var hasLoadEnded = _pairBefore.SavedShare > 0 && window.IdleShare > 1 - SwingMax;
         if (_saturatedCount == 0 && (_restPairs > 0 || hasLoadEnded))

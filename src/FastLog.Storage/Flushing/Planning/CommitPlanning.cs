@@ -20,6 +20,7 @@ internal sealed class CommitPlanning(PlannerScale scale, DiskDevice device)
     private const double WritesShareMax = 0.95;
 
     private const double SlowFactor = 4;
+    private const double QueuedShare = 1 - (1 / SlowFactor);
     private const double SlowSecondsMin = 0.004;
 
     private CommitPlanner _planner = new(scale);
@@ -31,6 +32,7 @@ internal sealed class CommitPlanning(PlannerScale scale, DiskDevice device)
     private (long Moved, long Unplanned, long WrittenBack) _counted;
     private bool _isBusy;
     private bool _isOverLimit;
+    private bool _isLimitTried;
     private bool _hasSavedMuch;
 
     /// <summary>Whether the last round has saved the device bytes, and lately that has come to much.</summary>
@@ -71,8 +73,9 @@ internal sealed class CommitPlanning(PlannerScale scale, DiskDevice device)
         }
 
         // Saved bytes count too. The plan would else change back and forth, and each change costs a write-out.
+        // Only while the model tries a higher limit is the device offered more, little by little.
         _window.SavedBytes += savedBytes;
-        Owe(cost.DeviceBytes + savedBytes);
+        Owe(cost.DeviceBytes + (_isLimitTried ? 0 : savedBytes));
         return usesJournal;
     }
 
@@ -91,7 +94,7 @@ internal sealed class CommitPlanning(PlannerScale scale, DiskDevice device)
 
             // A device that queues takes fewer commits, which must not pass for a load that fits again, or for room
             // that other work may use. Below the limit, a queue only uses up the credit.
-            _owedSeconds += _isOverLimit ? slowSeconds / 2 : Math.Clamp(-_owedSeconds, 0, slowSeconds / 2);
+            _owedSeconds += _isOverLimit ? QueuedShare * slowSeconds : Math.Clamp(-_owedSeconds, 0, slowSeconds / 2);
             device.CountQueued(_isOverLimit ? slowSeconds / 2 : 0);
             _window.SlowSeconds += slowSeconds;
             _window.SlowStepsCount++;
@@ -117,6 +120,7 @@ internal sealed class CommitPlanning(PlannerScale scale, DiskDevice device)
         if (_window.Seconds * 1000 >= scale.WindowMs)
         {
             device.Observe(_window.ForModel(scale));
+            _isLimitTried = device.UsableBytesPerSecond > device.Limit.Bytes;
             (Load, RoundMs) = (LoadAfter(_window), _window.Seconds * 1000 / Math.Max(1, _window.RoundsCount));
             RecordBytesPerSecond = _window.Planned.RecordBytes / _window.Seconds;
             _hasSavedMuch = _window.SavedBytes > _window.Planned.DeviceBytes / 16;
