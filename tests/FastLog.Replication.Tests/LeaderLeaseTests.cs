@@ -66,6 +66,18 @@ public sealed class LeaderLeaseTests
     }
 
     [Fact]
+    public void Fetches_that_waited_while_the_leader_was_paused_do_not_let_it_acknowledge_alone()
+    {
+        Assert.True(Write(nowMs: 100));
+
+        Fetch(1, nowMs: 3_000, 2, 3);
+
+        Assert.False(Write(nowMs: 3_001));
+        Fetch(2, nowMs: 3_010, 2, 3);
+        Assert.True(Write(nowMs: 3_011));
+    }
+
+    [Fact]
     public void A_follower_is_waited_for_until_it_is_known_to_be_silent()
     {
         Assert.False(Write(nowMs: 900));
@@ -152,7 +164,11 @@ public sealed class LeaderLeaseTests
         Fetch(1, nowMs: 0, 3);
         Assert.Equal((1, 1), (_leader.ReadyHandoverEpoch(nowMs: 0), Acknowledged));
 
-        Fetch(2, nowMs: 10_000, 2, 3);
+        for (var nowMs = 500; nowMs <= 10_000; nowMs += 500)
+        {
+            Fetch(2, nowMs, 2, 3);
+        }
+
         Assert.True(Write(nowMs: 10_000));
         Assert.Equal(-1, _leader.ReadyHandoverEpoch(nowMs: 10_000));
     }

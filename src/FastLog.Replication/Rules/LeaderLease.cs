@@ -16,6 +16,7 @@ internal sealed class LeaderLease
 
     // The first answer that a doubt held back.
     private (long SinceMs, long EndOffset)? _held;
+    private (long DurableEnd, long LogEnd)? _atLateFetch;
     private long _handoverUntilMs = long.MinValue;
     private long _outOfTouchMs = long.MinValue / 2;
 
@@ -30,6 +31,10 @@ internal sealed class LeaderLease
 
     /// <summary>The process has stood still. That time is no proof that nobody has replaced this leader.</summary>
     public void NotePause(long nowMs) => _outOfTouchMs = nowMs;
+
+    /// <summary>A late fetch may have waited in its socket while this leader was paused and replaced. So the doubt
+    /// lasts until the followers have copied a record that was written after it.</summary>
+    public void NoteLateFetch(long durableEnd, long logEnd) => _atLateFetch = (durableEnd, logEnd);
 
     public bool IsHandingOver(long nowMs) => nowMs < _handoverUntilMs;
 
@@ -49,6 +54,8 @@ internal sealed class LeaderLease
             _held = null;
         }
 
+        _atLateFetch = copiedEnd > _atLateFetch?.LogEnd ? null : _atLateFetch;
+        isInDoubt |= durableEnd > _atLateFetch?.DurableEnd;
         if (isInDoubt && durableEnd > Math.Max(AcknowledgedEnd, copiedEnd))
         {
             _held ??= (nowMs, durableEnd);

@@ -191,6 +191,11 @@ internal sealed class LeaderState
             return ErrorCode.NotLeaderOrFollower;
         }
 
+        if (IsLate(fetch.ReplicaId, follower, nowMs) && HasQuickFailover())
+        {
+            Lease.NoteLateFetch(_durableEnd, logEndOffset);
+        }
+
         follower.OnFetch(fetch, logEndOffset, nowMs);
         Advance(nowMs);
         return ErrorCode.None;
@@ -344,14 +349,21 @@ internal sealed class LeaderState
         var isInDoubt = Ailments.Find(_image, _nodeId) is not null;
         foreach (var (id, follower) in _followers)
         {
-            var dueMs = Math.Max(follower.NextFetchDueMs, Math.Max(follower.LastFetchMs, _startedMs) + FetchWaitMsMin);
-            isInDoubt |= nowMs - dueMs > LateFetchMsMax && MayTakeOver(id);
+            isInDoubt |= IsLate(id, follower, nowMs);
         }
 
-        // Beside a registered broker without pulses there is no quick failover.
-        return isInDoubt
-            && !Array.Exists(_image.Replicas, id => _standingOf(id) is { Epoch: >= 0, SendsPulses: false });
+        return isInDoubt && HasQuickFailover();
     }
+
+    private bool IsLate(int id, FollowerProgress follower, long nowMs)
+    {
+        var dueMs = Math.Max(follower.NextFetchDueMs, Math.Max(follower.LastFetchMs, _startedMs) + FetchWaitMsMin);
+        return nowMs - dueMs > LateFetchMsMax && MayTakeOver(id);
+    }
+
+    // Beside a registered broker without pulses there is no quick failover.
+    private bool HasQuickFailover() =>
+        !Array.Exists(_image.Replicas, id => _standingOf(id) is { Epoch: >= 0, SendsPulses: false });
 
     private long CopiedEnd(long nowMs)
     {
