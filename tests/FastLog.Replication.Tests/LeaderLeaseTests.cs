@@ -80,6 +80,7 @@ public sealed class LeaderLeaseTests
     [Fact]
     public void A_follower_is_waited_for_until_it_is_known_to_be_silent()
     {
+        Fetch(0, nowMs: 500, 2);
         Assert.False(Write(nowMs: 900));
         Fetch(1, nowMs: 900, 2);
         Assert.Equal(0, Acknowledged);
@@ -133,6 +134,7 @@ public sealed class LeaderLeaseTests
     [Fact]
     public void A_follower_that_asks_for_no_wait_has_800_ms_too()
     {
+        Fetch(0, nowMs: 700, 2, 3);
         _leader.OnFetch(new FollowerFetch(2, 2, 0, 0) { WaitMsMax = 0 }, _end, nowMs: 1_000);
         Fetch(0, nowMs: 1_500, 3);
 
