@@ -49,7 +49,11 @@ public sealed class LeaderLeaseTests
         Fetch(1, nowMs: 60_100, 2, 3);
         Assert.Equal(1, Acknowledged);
 
+        // This one may be old too, so it releases only what it confirms.
         Fetch(2, nowMs: 60_200, 2, 3);
+        Assert.Equal(2, Acknowledged);
+
+        Fetch(3, nowMs: 60_300, 2, 3);
         Assert.Equal(3, Acknowledged);
     }
 

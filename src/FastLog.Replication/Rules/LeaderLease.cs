@@ -16,7 +16,7 @@ internal sealed class LeaderLease
 
     // The first answer that a doubt held back.
     private (long SinceMs, long EndOffset)? _held;
-    private (long DurableEnd, long LogEnd)? _atLateFetch;
+    private long? _endAtLateFetch;
     private long _handoverUntilMs = long.MinValue;
     private long _outOfTouchMs = long.MinValue / 2;
 
@@ -34,7 +34,7 @@ internal sealed class LeaderLease
 
     /// <summary>A late fetch may have waited in its socket while this leader was paused and replaced. So the doubt
     /// lasts until the followers have copied a record that was written after it.</summary>
-    public void NoteLateFetch(long durableEnd, long logEnd) => _atLateFetch = (durableEnd, logEnd);
+    public void NoteLateFetch(long logEndOffset) => _endAtLateFetch = logEndOffset;
 
     public bool IsHandingOver(long nowMs) => nowMs < _handoverUntilMs;
 
@@ -54,9 +54,8 @@ internal sealed class LeaderLease
             _held = null;
         }
 
-        _atLateFetch = copiedEnd > _atLateFetch?.LogEnd ? null : _atLateFetch;
-        isInDoubt |= durableEnd > _atLateFetch?.DurableEnd;
-        if (isInDoubt && durableEnd > Math.Max(AcknowledgedEnd, copiedEnd))
+        _endAtLateFetch = copiedEnd > _endAtLateFetch ? null : _endAtLateFetch;
+        if ((isInDoubt || _endAtLateFetch is not null) && durableEnd > Math.Max(AcknowledgedEnd, copiedEnd))
         {
             _held ??= (nowMs, durableEnd);
         }

@@ -193,7 +193,7 @@ internal sealed class LeaderState
 
         if (IsLate(fetch.ReplicaId, follower, nowMs) && HasQuickFailover())
         {
-            Lease.NoteLateFetch(_durableEnd, logEndOffset);
+            Lease.NoteLateFetch(logEndOffset);
         }
 
         follower.OnFetch(fetch, logEndOffset, nowMs);
