@@ -212,6 +212,9 @@ internal sealed class BadDisk(
         _hasHitAll = true;
         Directory.Delete(node.DataPath, recursive: true);
         await ExternalProgram.SucceedAsync("cp", ["-a", OlderCopy, node.DataPath]);
+
+        // As the manual says of a restore after a crash. The start refuses to choose between two journals.
+        FindOutsideJournal()?.Delete();
         return "the directory is an older copy";
     }
 
