@@ -146,7 +146,12 @@ public sealed class ThreeNodesTests : IClassFixture<ThreeNodes>, IDisposable
     }
 
     private async Task WaitForTopicsAsync(params string[] names) => await Wait.UntilAsync(
-        () => _nodes.Running.All(server => names.All(name => server.Image.FindTopic(name) is not null)));
+        () => _nodes.Running.All(server => names.All(name => Serves(server, name))));
+
+    // A broker knows of a topic before its disk has opened the replicas.
+    private static bool Serves(BrokerServer server, string name) => server.Image.FindTopic(name) is { } topic
+        && topic.Partitions.ToArray().Index().All(one => !one.Item.Replicas.Contains(server.Node.Config.NodeId)
+            || server.Replicas.FindReadable(name, one.Index) is not null);
 
     private static async Task<int> FindCoordinatorAsync(TestClient client, string group)
     {

@@ -75,7 +75,8 @@ internal static class VerifyMirrorCommand
     private static IEnumerable<HealthCheck> Judge(List<Difference> differences, MirrorStatus mirror)
     {
         var age = mirror.ComparedMs is { } ageMs ? $"; the sync compared them {Age.Show(ageMs)} ago" : "";
-        var equal = HealthCheck.Ok("sync", $"the mirrored topics, configs, groups, ACLs and schemas do not differ{age}");
+        var equal =
+            HealthCheck.Ok("sync", $"the mirrored topics, configs, groups, ACLs and schemas do not differ{age}");
         var checks = differences.Select(one => new HealthCheck(
             "sync", one.Kind == DifferenceKind.Notice ? HealthStatus.Warning : HealthStatus.Failed, one.Text));
         return mirror.State == MirrorState.Switched ? checks : checks.DefaultIfEmpty(equal);
