@@ -74,6 +74,15 @@ public sealed class ManualClock : TimeProvider
         return due <= GetTimestamp() + (durationMs * TimeSpan.TicksPerMillisecond) && RunNextBy(due);
     }
 
+    /// <summary>Whether advancing by this much would run something: shows that another thread set a timer.</summary>
+    public bool IsDueWithin(long durationMs)
+    {
+        lock (_gate)
+        {
+            return _alarms.Min?.Due <= _timestamp + (durationMs * TimeSpan.TicksPerMillisecond);
+        }
+    }
+
     private bool RunNextBy(long until)
     {
         Alarm next;

@@ -40,11 +40,17 @@ internal sealed class PoolSocketStream(Socket socket) : NetworkStream(socket, ow
     {
         try
         {
-            // A read of nothing only waits.
+            // A read of nothing only waits. It may end before bytes have arrived, so it is no progress.
             _ = await base.ReadAsync(Memory<byte>.Empty, cancellationToken).ConfigureAwait(false);
             await OnPool();
+            if (buffer.IsEmpty)
+            {
+                return 0;
+            }
+
+            var count = await base.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
             StoreAttempt.NoteProgress();
-            return buffer.IsEmpty ? 0 : await base.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+            return count;
         }
         finally
         {

@@ -88,6 +88,7 @@ public sealed class WatchedStoreTests : IDisposable
         {
             link.WriteByte(1);
             await Wait.UntilAsync(() => Volatile.Read(ref bytes[index]) == 1);
+            await Wait.UntilAsync(() => !_clock.IsDueWithin(StallMsMax - 1), "the byte counts as progress");
             _clock.Advance(StallMsMax - 1);
         }
 
