@@ -39,11 +39,13 @@ public class BrokerCluster(
     public BrokerServer this[int id] =>
         _hosts[id - 1]?.Server ?? throw new InvalidOperationException($"node {id} does not run");
 
-    /// <summary>Waits until all nodes know what one knows. A change is answered before it has reached them.</summary>
+    /// <summary>Waits until all nodes know what one knows, and have opened their new replicas. A change is answered
+    /// before it has reached them, and their disks follow later still.</summary>
     public Task AgreeAsync()
     {
         var offset = Running.Max(server => server.Image.LastOffset);
-        return Wait.UntilAsync(() => Running.All(server => server.Image.LastOffset >= offset));
+        return Wait.UntilAsync(() => Running.All(server => server.Image.LastOffset >= offset
+            && !server.Image.Topics.Any(topic => server.Replicas.IsMaking(topic.Name))));
     }
 
     /// <summary>The sum of the series of an observable instrument of a node; null when it has none.</summary>

@@ -33,7 +33,7 @@ public sealed class ThreeNodesTests : IClassFixture<ThreeNodes>, IDisposable
             _clients[id - 1].CreateTopic($"t-{id}", 3);
         }
 
-        await WaitForTopicsAsync("t-1", "t-2", "t-3");
+        await _nodes.AgreeAsync();
         var answers = _clients.Select(client => client.Send(new MetadataRequest { Topics = null }, 12)).ToList();
         Assert.All(answers, answer => Assert.Equal([1, 2, 3], answer.Brokers.Select(broker => broker.NodeId)));
         Assert.Equal([_nodes.ActiveId], answers.Select(answer => answer.ControllerId).Distinct());
@@ -61,7 +61,7 @@ public sealed class ThreeNodesTests : IClassFixture<ThreeNodes>, IDisposable
     public async Task Who_comes_to_the_wrong_broker_is_told_the_leader()
     {
         _clients[0].CreateTopic("led-elsewhere", 3);
-        await WaitForTopicsAsync("led-elsewhere");
+        await _nodes.AgreeAsync();
         var topic = _nodes.Running.First().Image.FindTopic("led-elsewhere")!;
         var leaders = topic.Partitions.ToArray().Select(partition => partition.Leader).ToArray();
         Assert.Equal([1, 2, 3], leaders.Order());
@@ -89,7 +89,7 @@ public sealed class ThreeNodesTests : IClassFixture<ThreeNodes>, IDisposable
     public async Task A_group_is_kept_by_the_broker_that_all_name()
     {
         _clients[1].CreateTopic("grouped");
-        await WaitForTopicsAsync("grouped");
+        await _nodes.AgreeAsync();
         foreach (var group in new[] { "a", "b", "c", "d" })
         {
             var coordinators = new HashSet<int>();
@@ -99,6 +99,10 @@ public sealed class ThreeNodesTests : IClassFixture<ThreeNodes>, IDisposable
             }
 
             var coordinator = Assert.Single(coordinators);
+
+            // A broker that has just heard of the topic from another may name itself before it has loaded the shard.
+            var offsets = new OffsetFetchRequest { GroupId = group, Topics = null };
+            await Wait.UntilAsync(() => _clients[coordinator - 1].Send(offsets, 7).ErrorCode == ErrorCode.None);
             for (var id = 1; id <= 3; id++)
             {
                 var error = OffsetRequests.ErrorsOf(_clients[id - 1].Send(
@@ -127,7 +131,7 @@ public sealed class ThreeNodesTests : IClassFixture<ThreeNodes>, IDisposable
         var made = creation.Topics.Add();
         (made.Name, made.NumPartitions, made.ReplicationFactor) = ("copied", 1, 3);
         Assert.Equal(ErrorCode.None, _clients[0].Send(creation, 7).Topics[0].ErrorCode);
-        await WaitForTopicsAsync("copied");
+        await _nodes.AgreeAsync();
         var leader = _nodes.Running.First().Image.FindTopic("copied")!.Partitions[0].Leader;
         var batch = TestBatch.Idempotent(producerId: 41, epoch: 3, baseSequence: 0, "a", "b");
         _clients[leader - 1].Produce("copied", batch);
@@ -144,14 +148,6 @@ public sealed class ThreeNodesTests : IClassFixture<ThreeNodes>, IDisposable
             Assert.Equal((41, 3, 1), (producer.ProducerId, producer.ProducerEpoch, producer.LastSequence));
         }
     }
-
-    private async Task WaitForTopicsAsync(params string[] names) => await Wait.UntilAsync(
-        () => _nodes.Running.All(server => names.All(name => Serves(server, name))));
-
-    // A broker knows of a topic before its disk has opened the replicas.
-    private static bool Serves(BrokerServer server, string name) => server.Image.FindTopic(name) is { } topic
-        && topic.Partitions.ToArray().Index().All(one => !one.Item.Replicas.Contains(server.Node.Config.NodeId)
-            || server.Replicas.FindReadable(name, one.Index) is not null);
 
     private static async Task<int> FindCoordinatorAsync(TestClient client, string group)
     {

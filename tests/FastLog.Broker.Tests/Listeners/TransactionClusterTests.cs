@@ -24,6 +24,7 @@ public sealed class TransactionClusterTests : IAsyncLifetime
         }
 
         _clients[1].CreateTopic(Topic, 6);
+        await _nodes.AgreeAsync();
     }
 
     public async ValueTask DisposeAsync()

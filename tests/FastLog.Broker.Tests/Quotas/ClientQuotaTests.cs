@@ -235,6 +235,7 @@ public sealed class ClientQuotaTests
             (topic.Name, topic.NumPartitions, topic.ReplicationFactor) = (Topic, 1, 3);
             var created = client.Send(request, 7).Topics[0];
             Assert.Equal((ErrorCode.None, 3), (created.ErrorCode, created.ReplicationFactor));
+            await nodes.AgreeAsync();
             using var producer = nodes.Connect(Leader(client));
             for (var i = 0; i < 5; i++)
             {

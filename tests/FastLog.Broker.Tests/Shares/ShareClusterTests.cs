@@ -83,15 +83,15 @@ public sealed class ShareClusterTests : IAsyncLifetime
         Assert.Equal(ErrorCode.None, coordinator.DeleteGroup("g"));
     }
 
-    /// <summary>The broker that all who run take for the leader, once that is one of them.</summary>
+    /// <summary>The broker that all who run take for the leader, once it serves the partition.</summary>
     private int LeaderOf(string topic, int partition = 0)
     {
         BrokerServer? leader = null;
         Wait.Until(() => (leader = _nodes.Running.FirstOrDefault(IsLeader)) is not null);
         return leader!.NodeId;
 
-        bool IsLeader(BrokerServer one) =>
-            _nodes.Running.All(node => node.Image.FindPartition(topic, partition)?.Leader == one.NodeId);
+        bool IsLeader(BrokerServer one) => one.Replicas.Find(topic, partition) is not null
+            && _nodes.Running.All(node => node.Image.FindPartition(topic, partition)?.Leader == one.NodeId);
     }
 
     private TestClient Connect(int id)
