@@ -16,7 +16,13 @@ public sealed class TestPartition : IDisposable
     public TestPartition(params int[] isr)
     {
         isr = isr.Length == 0 ? [1] : isr;
-        var options = new LogDirectoryOptions { ClusterId = "TestClusterAAAAAAAAAAA", NodeId = 1 };
+        var options = new LogDirectoryOptions
+        {
+            ClusterId = "TestClusterAAAAAAAAAAA",
+            NodeId = 1,
+            CommitJournalBytes = ScratchDirectory.SmallJournalBytes,
+            SpaceReserveBytes = 0,
+        };
         _directory = LogDirectory.Open(
             _scratch.Path, options, new PosixFileSystem(), TimeProvider.System, NullLogger.Instance);
         var id = Guid.NewGuid();

@@ -4,7 +4,10 @@ namespace FastLog.Testing;
 public sealed class ScratchDirectory : IDisposable
 {
     /// <summary>For nodes in memory, where reserving the default journal costs more than all else in a start.</summary>
-    public const string SmallJournal = "log.flush.journal.bytes=4194304";
+    public const int SmallJournalBytes = 4 << 20;
+
+    /// <summary>The same as a node's property.</summary>
+    public static readonly string SmallJournal = $"log.flush.journal.bytes={SmallJournalBytes}";
 
     private const string MemoryRoot = "/dev/shm";
 

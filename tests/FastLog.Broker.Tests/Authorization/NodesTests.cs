@@ -159,6 +159,7 @@ public sealed class NodesTests : IAsyncLifetime
             $"listeners=PLAINTEXT://127.0.0.1:0{(id == 1 ? $",CONTROLLER://127.0.0.1:{_ports[0]}" : "")}",
             "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
             "super.users=User:root",
+            ScratchDirectory.SmallJournal,
             "offsets.topic.num.partitions=1",
             .. more,
         ],

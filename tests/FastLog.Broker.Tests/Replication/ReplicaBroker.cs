@@ -47,7 +47,13 @@ internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
         var time = TimeProvider.System;
         Directory = LogDirectory.Open(
             directory,
-            new LogDirectoryOptions { ClusterId = controller.Image.ClusterId, NodeId = id },
+            new LogDirectoryOptions
+            {
+                ClusterId = controller.Image.ClusterId,
+                NodeId = id,
+                CommitJournalBytes = ScratchDirectory.SmallJournalBytes,
+                SpaceReserveBytes = 0,
+            },
             new PosixFileSystem(),
             time,
             loggers.CreateLogger<LogDirectory>());

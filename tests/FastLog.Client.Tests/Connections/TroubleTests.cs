@@ -263,6 +263,7 @@ public sealed class TroubleTests : IAsyncLifetime
                 + JaasLogin.OfPlainUsers([new("root", "right"), new("bob", "right")]),
             "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
             "super.users=User:ANONYMOUS;User:root", "group.initial.rebalance.delay.ms=0",
+            ScratchDirectory.SmallJournal,
             "offsets.topic.num.partitions=1",
         ]);
 

@@ -23,6 +23,7 @@ public sealed class ShareConsumerTests : IAsyncLifetime
     {
         _broker = await NodeHost.StartAsync(_scratch.Path,
         [
+            ScratchDirectory.SmallJournal,
             "offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1",
             "share.coordinator.state.topic.num.partitions=1",
             "group.share.min.record.lock.duration.ms=1000", "group.share.record.lock.duration.ms=60000",

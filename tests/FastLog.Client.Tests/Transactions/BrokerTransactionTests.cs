@@ -18,6 +18,7 @@ public sealed class BrokerTransactionTests : IAsyncLifetime
     {
         _broker = await NodeHost.StartAsync(_scratch.Path,
         [
+            ScratchDirectory.SmallJournal,
             "group.initial.rebalance.delay.ms=0", "offsets.topic.num.partitions=2",
             "transaction.state.log.num.partitions=2",
         ]);

@@ -21,6 +21,7 @@ internal sealed class LoadedBroker : IAsyncDisposable
         var scratch = new ScratchDirectory(isInMemory: true);
         var host = await NodeHost.StartAsync(scratch.Path,
         [
+            ScratchDirectory.SmallJournal,
             "offsets.topic.num.partitions=4", "group.initial.rebalance.delay.ms=500",
             "group.consumer.heartbeat.interval.ms=100", "group.consumer.min.heartbeat.interval.ms=100", .. properties,
         ]);

@@ -21,7 +21,8 @@ public sealed class ClusterChangeTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _broker = await NodeHost.StartAsync(
-            $"{_scratch.Path}/a,{_scratch.Path}/b", ["log.retention.ms=-1", "group.initial.rebalance.delay.ms=0"]);
+            $"{_scratch.Path}/a,{_scratch.Path}/b",
+            [ScratchDirectory.SmallJournal, "log.retention.ms=-1", "group.initial.rebalance.delay.ms=0"]);
         var servers = _broker.BootstrapServers;
         _admin = Connect(servers);
         await _admin.CreateTopicAsync(new NewTopic("t", 2, 1));

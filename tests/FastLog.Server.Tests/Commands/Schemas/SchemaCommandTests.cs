@@ -15,7 +15,8 @@ public sealed class SchemaCommandTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _node = await NodeHost.StartAsync(
-            Path.Combine(_scratch.Path, "data"), ["schema.registry.listeners=http://127.0.0.1:0"]);
+            Path.Combine(_scratch.Path, "data"),
+            [ScratchDirectory.SmallJournal, "schema.registry.listeners=http://127.0.0.1:0"]);
         _shell = new Executable(_scratch.Path);
         _shell.Variables["FASTLOG_BOOTSTRAP_SERVER"] = _node.BootstrapServers;
         _shell.Variables["FASTLOG_SCHEMA_REGISTRY"] = _node.SchemaRegistryUrl!.ToString();

@@ -19,7 +19,8 @@ public sealed class HangingTransactionsTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _broker = await NodeHost.StartAsync(_scratch.Path, ["transaction.partition.verification.enable=false"]);
+        _broker = await NodeHost.StartAsync(
+            _scratch.Path, [ScratchDirectory.SmallJournal, "transaction.partition.verification.enable=false"]);
         _admin = new AdminClient(Options());
         await _admin.CreateTopicAsync(new NewTopic("t", 2, 1));
     }
