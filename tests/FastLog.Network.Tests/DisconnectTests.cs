@@ -134,8 +134,10 @@ public sealed class DisconnectTests
             Task sending = SendUntilReset(peer, random);
             for (int answers = random.Next(0, 60); answers > 0; answers--)
             {
-                byte[]? answer = await peer.TryReadFrameAsync();
-                Assert.True(answer is not null, $"seed {seed}: {string.Join('\n', host.Log.Everything)}");
+                if (await peer.TryReadFrameAsync() is null)
+                {
+                    Assert.Fail($"seed {seed}: {string.Join('\n', host.Log.Everything)}");
+                }
             }
 
             peer.Reset();

@@ -167,6 +167,10 @@ internal sealed class LogStand
         return batches;
     }
 
+    /// <summary>For large logs and for loops: xunit compares arrays within a list byte by boxed byte.</summary>
+    public static void AssertHolds(List<byte[]> batches, PartitionLog log) =>
+        Assert.Equal(batches, ReadAll(log), (one, other) => one.AsSpan().SequenceEqual(other));
+
     /// <summary>The bytes that a read points at; null when it points at none.</summary>
     public static byte[]? Take(in ReadResult read)
     {

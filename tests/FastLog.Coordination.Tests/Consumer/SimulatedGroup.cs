@@ -311,9 +311,11 @@ internal sealed class SimulatedGroup(int seed)
             {
                 foreach (var partition in topic.Partitions)
                 {
-                    Assert.True(
-                        owners.TryAdd((topic.TopicId, partition), consumer.Id),
-                        $"seed {seed}: {topic}: {consumer.Id} and {owners[(topic.TopicId, partition)]}: {Dump()}");
+                    if (!owners.TryAdd((topic.TopicId, partition), consumer.Id))
+                    {
+                        Assert.Fail(
+                            $"seed {seed}: {topic}: {consumer.Id} and {owners[(topic.TopicId, partition)]}: {Dump()}");
+                    }
                 }
             }
         }

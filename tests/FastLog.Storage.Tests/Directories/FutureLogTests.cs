@@ -51,7 +51,7 @@ public sealed class FutureLogTests : IAsyncDisposable
         future.TakePlace();
 
         Assert.Equal("/b/orders-0", log.DirectoryPath);
-        Assert.Equal(before, LogStand.ReadAll(log));
+        LogStand.AssertHolds(before, log);
         Assert.Equal(6, log.DurableEndOffset);
         Append(log, 1, "after");
         _b.RunFlusher();

@@ -195,7 +195,7 @@ public sealed class GroupCommitTests
             // Written, and nobody was told.
             stand.MustAppend(TestBatches.Make(1, "late"));
             stand.CutPower(survival: 0);
-            Assert.Equal(acknowledged, stand.ReadAll());
+            LogStand.AssertHolds(acknowledged, stand.Log);
         }
     }
 

@@ -13,7 +13,7 @@ public sealed class JournalReplayTests
 
         stand.CutPower(survival: 0);
 
-        Assert.Equal(before, Array.ConvertAll(stand.Logs, log => LogStand.ReadAll(log)));
+        Assert.All(stand.Logs, (log, i) => LogStand.AssertHolds(before[i], log));
     }
 
     [Fact]

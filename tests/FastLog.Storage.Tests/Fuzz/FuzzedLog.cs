@@ -158,10 +158,11 @@ internal sealed partial class FuzzedLog(Random random, LogStand stand, int numbe
         Assert.True(
             Log.Damage.Offset is null || Log.Damage.HasLostStart,
             $"log {number}: taken for damaged at {Log.Damage.Offset}, in doubt at {Log.Damage.DoubtedOffset}");
-        List<string> found = Describe(LogStand.ReadAll(Log));
-        List<string> expected = Describe(Model.Batches.Select(batch => batch.Bytes));
-        if (found.SequenceEqual(expected))
+        List<byte[]> batches = LogStand.ReadAll(Log);
+        if (Model.HasExactly(batches))
             return;
+        List<string> found = Describe(batches);
+        List<string> expected = Describe(Model.Batches.Select(batch => batch.Bytes));
         string ends = $"log {number}: {Log.LogStartOffset} to {Log.LogEndOffset}, "
             + $"model {Model.StartOffset} to {Model.EndOffset}, durable {Model.DurableEndOffset}";
         Assert.Fail($"{ends}\nlacks {string.Join(", ", expected.Except(found))}\nhas {string.Join(", ", found.Except(expected))}");
@@ -247,7 +248,7 @@ internal sealed partial class FuzzedLog(Random random, LogStand stand, int numbe
             return false;
         LogModel cut = model.Copy();
         cut.AdoptEnd(Log.LogEndOffset);
-        return Describe(cut.Batches.Select(batch => batch.Bytes)).SequenceEqual(Describe(LogStand.ReadAll(Log)));
+        return cut.HasExactly(LogStand.ReadAll(Log));
     }
 
     private static List<string> Describe(IEnumerable<byte[]> batches)

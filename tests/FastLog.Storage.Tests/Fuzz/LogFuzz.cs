@@ -288,6 +288,7 @@ internal sealed class LogFuzz
             Count("crash in recovery");
         Array.ForEach(_logs, log => log.VerifyRecovered());
         Assert.DoesNotContain(_logger.Of(LogLevel.Error), line => line.Contains("may lack", StringComparison.Ordinal));
+        _logger.Clear();
     }
 
     private bool TryStart()

@@ -71,6 +71,9 @@ internal sealed class LogModel
         }
     }
 
+    public bool HasExactly(List<byte[]> found) =>
+        found.Count == Batches.Count && Batches.Zip(found).All(pair => pair.First.Bytes.SequenceEqual(pair.Second));
+
     public LogModel Copy()
     {
         LogModel copy = new() { StartOffset = StartOffset, EndOffset = EndOffset, DurableEndOffset = DurableEndOffset };

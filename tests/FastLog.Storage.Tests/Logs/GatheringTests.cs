@@ -111,7 +111,7 @@ public sealed class GatheringTests(ITestOutputHelper output)
 
         stand.Kill();
 
-        Assert.Equal(expected, stand.ReadAll());
+        LogStand.AssertHolds(expected, stand.Log);
     }
 
     [Fact]

@@ -41,7 +41,7 @@ public sealed class PatchTests
                 Assert.InRange(offset, range.FirstOffset, range.EndOffset - 1);
                 Assert.True(Log.Repair.TryApply(PatchOf(range)));
                 Assert.Empty(Log.Repair.FindDamage());
-                Assert.Equal(_whole, _stand.ReadAll());
+                LogStand.AssertHolds(_whole, Log);
             }
         }
     }
