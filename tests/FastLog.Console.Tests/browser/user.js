@@ -1,13 +1,24 @@
 // What somebody does on the page, by the words that are on it.
 import { test as base, expect } from "@playwright/test";
-import axe from "axe-core";
+import { readFileSync } from "node:fs";
 import { artifacts } from "./brokers.js";
+
+const axeSource = readFileSync(`${import.meta.dirname}/node_modules/axe-core/axe.min.js`, "utf8");
 
 const looks = [
   ["dark", "dark", { width: 1280, height: 800 }],
   ["phone", "light", { width: 390, height: 800 }],
   ["light", "light", { width: 1440, height: 900 }],
 ];
+
+/** Runs in the page. Only serious and critical faults count, so rules that cannot find one do not run. */
+async function findFaults() {
+  const { axe } = window;
+  const isMild = ({ impact }) => ["minor", "moderate"].includes(impact);
+  const rules = Object.fromEntries(axe._audit.rules.filter(isMild).map(({ id }) => [id, { enabled: false }]));
+  const { violations } = await axe.run({ rules, resultTypes: ["violations"], selectors: false });
+  return violations.map(({ id, nodes }) => `${id}: ${nodes[0].html} ${nodes[0].failureSummary}`);
+}
 
 class User {
   constructor(page) {
@@ -52,7 +63,7 @@ class User {
   /** Shows the page in both themes and at a phone's width, which it must fit; axe judges both themes. */
   async inspect(name) {
     const { page } = this;
-    if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe.source);
+    if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axeSource);
     for (const [look, colorScheme, size] of looks) {
       await page.emulateMedia({ colorScheme });
       await page.setViewportSize(size);
@@ -60,12 +71,7 @@ class User {
         .poll(() => page.evaluate(() => document.documentElement.scrollWidth))
         .toBeLessThanOrEqual(size.width);
       if (look !== "light") {
-        const faults = await page.evaluate(async () =>
-          (await window.axe.run({ resultTypes: ["violations"] })).violations
-            .filter(({ impact }) => ["serious", "critical"].includes(impact))
-            .map(({ id, nodes }) => `${id}: ${nodes[0].html} ${nodes[0].failureSummary}`),
-        );
-        expect(faults, `${name}, ${look}`).toEqual([]);
+        expect(await page.evaluate(findFaults), `${name}, ${look}`).toEqual([]);
       }
       if (process.env.FASTLOG_TEST_SCREENSHOTS) {
         await page.screenshot({ path: `${artifacts}/console-screenshots/${name}-${look}.png` });
