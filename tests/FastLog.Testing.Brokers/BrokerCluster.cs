@@ -45,7 +45,7 @@ public class BrokerCluster(
     {
         var offset = Running.Max(server => server.Image.LastOffset);
         return Wait.UntilAsync(() => Running.All(server => server.Image.LastOffset >= offset
-            && !server.Image.Topics.Any(topic => server.Replicas.IsMaking(topic.Name))));
+            && !server.Image.Topics.Any(topic => server.Node.Replicas.IsMaking(topic.Name))));
     }
 
     /// <summary>The sum of the series of an observable instrument of a node; null when it has none.</summary>
