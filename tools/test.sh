@@ -41,6 +41,7 @@ compile() {
     dotnet "$@" -c Release --nologo -v minimal "${checks[@]}" \
     -p:CreateHardLinksForCopyLocalIfPossible=true </dev/null |
     sed -uE '/^ +(Restored |Determining |.* up-to-date for restore)|^$| 0 (Warning|Error)|^Build succ|^Time Elapsed/d
+      s/^ +([^ ]+) -> .*\/$/compiled \1 ahead of time/
       s/^ +([^ ]+) -> .*/built \1/'
 }
 
@@ -48,18 +49,11 @@ compile() {
 selects() { grep -qE "^tests/FastLog\.($1)(\.Tests)?/" <<<"$projects"; }
 
 build() {
-  local paths
+  local paths publish=()
   paths=$(sed 's/.*/"&"/' <<<"$projects" | paste -sd ,)
   echo "{ \"solution\": { \"path\": \"../FastLog.sln\", \"projects\": [$paths] } }" >artifacts/tests.slnf
-  compile build artifacts/tests.slnf
-}
-
-# The tests start the executable a thousand times, so they get it as users do: compiled ahead of time.
-build_and_publish() {
-  build || return
-  [ "${FASTLOG_SERVER:-}" = "$published/fastlog" ] || return 0
-  say "compile the executable ahead of time"
-  compile publish src/FastLog.Server --use-current-runtime -o "$published"
+  [ "${FASTLOG_SERVER:-}" != "$published/fastlog" ] || publish=(-p:TestExecutableFolder="$published")
+  compile build artifacts/tests.slnf "${publish[@]}"
 }
 
 install_and_build() {
@@ -69,13 +63,13 @@ install_and_build() {
   has_node || export ConsolePage=off
   selects 'Console|Interop|LoadGen|Server' && export FASTLOG_SERVER=${FASTLOG_SERVER:-$published/fastlog}
   if ! selects 'Console|Interop|Tiering'; then
-    build_and_publish
+    build
   elif [ -t 0 ] && [ "$EUID" -ne 0 ]; then
     # The lines of the build would scroll over the prompt of sudo.
     install_programs
-    build_and_publish
+    build
   else
-    in_background build_and_publish
+    in_background build
     building=$!
     install_programs
     wait "$building"
