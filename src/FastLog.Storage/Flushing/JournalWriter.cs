@@ -21,10 +21,12 @@ internal sealed class JournalWriter(Func<IFile> file, int halfBytes)
     // of the entries, and one sync in many pays for that. Large rounds would use the zeros up at once.
     private const int ZerosAheadBytes = 128 * 1024;
 
-    // Only a real device gains by huge pages and large writes.
-    private readonly Memory<byte> _buffer = AlignedMemory.Allocate(file().Handle is null
-        ? BufferBytesMin
-        : Math.Clamp(halfBytes / BuffersPerHalf, AlignedMemory.HugePageBytes, BufferBytesMax));
+    // Only a real device gains by huge pages and large writes. No write is larger than a half.
+    private readonly Memory<byte> _buffer = AlignedMemory.Allocate(Math.Min(
+        halfBytes + ZerosAheadBytes + TrailerBytesMax,
+        file().Handle is null
+            ? BufferBytesMin
+            : Math.Clamp(halfBytes / BuffersPerHalf, AlignedMemory.HugePageBytes, BufferBytesMax)));
 
     private long _bufferPosition;
     private int _filled;
