@@ -76,7 +76,7 @@ internal sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadabl
         in ReadOnlySequence<byte> payload,
         TailCache cache,
         Readers readers,
-        long segmentBytes)
+        long fullBytes)
     {
         var sizeInBytes = head.Length + payload.Length;
         if (position + sizeInBytes > Volatile.Read(ref _reservedEnd))
@@ -89,7 +89,7 @@ internal sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadabl
             lock (_writing)
             {
                 var backlogBytes = position - Math.Min(position, WrittenEnd);
-                _expectedLength = segmentBytes - sizeInBytes;
+                _expectedLength = fullBytes - sizeInBytes;
                 if (!TryReserve(position, sizeInBytes, AheadBytes(position, sizeInBytes + backlogBytes)))
                 {
                     return false;

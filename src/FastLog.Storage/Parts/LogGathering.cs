@@ -9,6 +9,8 @@ internal sealed class LogGathering(SegmentSet set)
 {
     private GatherRule _gatherRule = new();
     private volatile bool _isGathering;
+    private (long BaseOffset, int SegmentBytes) _fullBytesKey;
+    private long _fullBytes;
 
     public bool IsGathering => _isGathering;
 
@@ -72,7 +74,7 @@ internal sealed class LogGathering(SegmentSet set)
                 || (cache.IsDeviceTheLimit && payload.Length >= 2 * IFile.BlockBytes)))
         {
             _isGathering = true;
-            if (active.Appender.TryGather(head, payload, cache, readers, config.SegmentBytes))
+            if (active.Appender.TryGather(head, payload, cache, readers, FullBytes(active, config.SegmentBytes)))
             {
                 return active.SizeInBytes;
             }
@@ -90,5 +92,17 @@ internal sealed class LogGathering(SegmentSet set)
         }
 
         return position;
+    }
+
+    // Every append needs this size, and finding it takes a hash of the topic's name.
+    private long FullBytes(LogSegment active, int segmentBytes)
+    {
+        if (_fullBytesKey != (active.BaseOffset, segmentBytes))
+        {
+            _fullBytesKey = (active.BaseOffset, segmentBytes);
+            _fullBytes = RollRule.FullBytes(active, set.Partition, segmentBytes);
+        }
+
+        return _fullBytes;
     }
 }

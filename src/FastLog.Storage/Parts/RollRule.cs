@@ -11,6 +11,13 @@ internal readonly record struct RollRule(long SizeInBytes, long LastOffset, long
     private const int SegmentBytesMin = 1024 * 1024;
     private const int EarlyBytesMax = 16 * 1024 * 1024;
 
+    /// <summary>
+    /// The size that a segment may reach. Partitions that fill at the same rate would all roll at once, and their syncs
+    /// would hold up every commit. So each segment ends a little before segment.bytes, by an amount of its own.
+    /// </summary>
+    public static long FullBytes(LogSegment active, TopicPartition partition, int segmentBytes) =>
+        segmentBytes - Jitter(partition, active, Math.Clamp((segmentBytes - SegmentBytesMin) / 3, 0, EarlyBytesMax));
+
     /// <summary>Whether the batches do not belong into a segment that is ready and held.</summary>
     public bool IsDue(LogSegment active, TopicPartition partition, LogConfig config) =>
         LastOffset - active.BaseOffset > int.MaxValue
@@ -30,14 +37,10 @@ internal readonly record struct RollRule(long SizeInBytes, long LastOffset, long
                 || ageMs > config.RollMs - Jitter(partition, active, Math.Min(config.SegmentJitterMs, config.RollMs)));
     }
 
-    // Partitions that fill at the same rate would all roll at once, and their syncs would hold up every commit. So
-    // each segment ends a little early, by an amount of its own.
-    private bool IsFull(LogSegment active, TopicPartition partition, int segmentBytes)
-    {
-        var spareBytes = segmentBytes - SizeInBytes - active.SizeInBytes;
-        var earlyBytesMax = Math.Clamp((segmentBytes - SegmentBytesMin) / 3, 0, EarlyBytesMax);
-        return spareBytes < earlyBytesMax && spareBytes < Jitter(partition, active, earlyBytesMax);
-    }
+    // The first comparison spares most appends the hash.
+    private bool IsFull(LogSegment active, TopicPartition partition, int segmentBytes) =>
+        active.SizeInBytes + SizeInBytes > segmentBytes - EarlyBytesMax
+        && active.SizeInBytes + SizeInBytes > FullBytes(active, partition, segmentBytes);
 
     // Spread by a hash instead of a random number: the same log rolls at the same places again.
     private static long Jitter(TopicPartition partition, LogSegment active, long jitterMax)

@@ -78,8 +78,8 @@ internal sealed class SegmentAppender(LogSegment segment, GatheringFile file)
         in ReadOnlySequence<byte> payload,
         TailCache cache,
         Readers readers,
-        long segmentBytes) =>
-        file.TryGather(Tail.SizeInBytes, head, payload, cache, readers, segmentBytes);
+        long fullBytes) =>
+        file.TryGather(Tail.SizeInBytes, head, payload, cache, readers, fullBytes);
 
     /// <summary>Writes the index entries that appends have left in memory, if they are many.</summary>
     public void StoreManyEntries()

@@ -175,10 +175,13 @@ public sealed class GatheringTests(ITestOutputHelper output)
         Assert.Equal(sizeInBytes, FileLength(stand));
     }
 
-    [Fact]
-    public void A_full_segment_has_no_reserved_blocks_to_give_back()
+    [Theory]
+    [InlineData(400_000)]
+    [InlineData(2_000_000)]
+    [InlineData(3_000_000)]
+    public void A_full_segment_has_no_reserved_blocks_to_give_back(int segmentBytes)
     {
-        var stand = new LogStand(config: new LogConfig { SegmentBytes = 400_000 }, options: AtOnce);
+        var stand = new LogStand(config: new LogConfig { SegmentBytes = segmentBytes }, options: AtOnce);
         var batch = TestBatches.Make(1, new string('v', 16_000));
         var bytesBefore = stand.Simulation!.UsedBytes();
         while (!stand.Log.MayRollFor(new(batch)))
