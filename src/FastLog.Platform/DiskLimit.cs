@@ -13,6 +13,9 @@ internal readonly record struct DiskLimit(double Bytes, double Requests)
     /// <summary>Whether even a small saving may take all requests that the device has.</summary>
     public bool HasFewRequests => Requests < (1 - RateTolerance.Noise) * Bytes / FirstRequestBytes;
 
+    /// <summary>Whether the requests are still those that <see cref="Plausible"/> guesses from the bytes.</summary>
+    public bool AreRequestsGuessed => Math.Abs(Requests - (Bytes / FirstRequestBytes)) <= 1;
+
     /// <summary>Guesses requests that are unknown, and keeps others in a plausible proportion to the bytes.</summary>
     public static DiskLimit Plausible(double bytes, double requests) => new(
         bytes,

@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using static System.FormattableString;
 
 namespace FastLog.Cluster.Capacity;
@@ -22,6 +23,9 @@ internal sealed record DiskVerdict(Resource Whole, Resource Bytes, Resource Iops
     // The planner stays below this share of a cap for as long as it can save bytes.
     private const double AtCapShare = 0.96;
 
+    // The model stays a little below the cap on operations, and does not count the file system's own.
+    private const double OverEstimateMax = 1.5;
+
     private const double JournalGainMin = 1.2;
 
     /// <summary>Judges a disk.</summary>
@@ -31,11 +35,15 @@ internal sealed record DiskVerdict(Resource Whole, Resource Bytes, Resource Iops
     public static DiskVerdict Of(DiskTraffic disk, DiskTraffic? peak, bool lacksCpu)
     {
         var (bytes, iops) = (Cap.Of(disk, amount => amount.Bytes), Cap.Of(disk, amount => amount.Operations));
+
+        // An estimate comes from a saturation, and so cannot explain one.
+        var isNearGivenIops = iops.Busy >= ExplainingShare;
+        iops = iops.Limit > 0 ? iops : EstimateIops(disk) ?? iops;
         if (bytes.Limit == 0 && disk.LearnedLimit is { Bytes: > 0 } learned)
         {
             bytes = Cap.OnReadsAndWrites(disk, amount => amount.Bytes, learned.Bytes, "the broker has measured");
 
-            // The planner spends no more requests than these. They may be a guess, so they are not shown as a cap.
+            // The planner spends no more requests than these, even where they are too uncertain to be shown.
             iops = iops.Limit > 0 ? iops : iops with { ForWrites = learned.Operations };
         }
 
@@ -49,7 +57,7 @@ internal sealed record DiskVerdict(Resource Whole, Resource Bytes, Resource Iops
         var ofIops = disk.Demand.ShareOf(limit with { Bytes = 0 });
         (ofBytes, ofIops) = ofBytes >= ofIops || iops.Limit == 0 ? (both, ofIops) : (ofBytes, both);
 
-        var isExplained = lacksCpu || bytes.Busy >= Resource.FullShare || iops.Busy >= ExplainingShare;
+        var isExplained = lacksCpu || bytes.Busy >= Resource.FullShare || isNearGivenIops;
 
         // If the disk now takes that much with ease, something else had saturated it, such as a backup.
         var isOutdated = disk.Demand.Bytes * Resource.FullShare > peak?.Demand.Bytes
@@ -67,6 +75,19 @@ internal sealed record DiskVerdict(Resource Whole, Resource Bytes, Resource Iops
                 Advice = $"Give {disk.Name} more IOPS, or add a disk to log.dirs." + AdviseJournal(disk.Demand, limit),
             },
             peak);
+    }
+
+    /// <summary>The operations that the model has learned; null for its first guess, or if the disk does far more.
+    /// </summary>
+    private static Cap? EstimateIops(DiskTraffic disk)
+    {
+        var learned = new DiskLimit(disk.LearnedLimit.Bytes, disk.LearnedLimit.Operations);
+        var cap = Cap.OnReadsAndWrites(disk, amount => amount.Operations, learned.Requests, "the broker estimates");
+
+        // The model counts reads as large requests, so the kernel's count of them must not be subtracted.
+        return learned.AreRequestsGuessed || cap.Used > OverEstimateMax * cap.Limit
+            ? null
+            : cap with { ForWrites = cap.Limit };
     }
 
     private static Resource JudgeWhole(DiskTraffic disk, DiskTraffic? peak, double ofCaps, bool hasBothCaps)

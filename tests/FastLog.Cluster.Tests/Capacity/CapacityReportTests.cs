@@ -67,6 +67,24 @@ public sealed class CapacityReportTests
     }
 
     [Theory]
+    [InlineData(0, 0, 2700, "400 IOPS of the 2700 IOPS that the broker estimates")]
+    [InlineData(125e6, 0, 2700, "400 IOPS of the 2700 IOPS that the broker estimates")]
+    [InlineData(0, 3000, 2700, "400 IOPS of the 3000 IOPS that you have set")]
+    [InlineData(0, 0, 125e6 / 65_536, "400 IOPS; the limit is unknown")]
+    [InlineData(0, 0, 200, "400 IOPS; the limit is unknown")]
+    public void Learned_iops_count_unless_they_are_set_guessed_or_disproved(
+        double setBytes, double setIops, double learnedIops, string detail)
+    {
+        var report = new SteadyLoad { Configured = new(setBytes, setIops), Learned = new(125e6, learnedIops) }.Report();
+
+        Assert.Equal(detail, report.Resources.Single(one => one.Kind == Resource.DiskIops).Detail);
+    }
+
+    [Fact]
+    public void Few_learned_iops_are_named_as_the_nearest_limit() =>
+        Assert.Equal(Resource.DiskIops, new SteadyLoad { Learned = new(125e6, 500) }.Report().Nearest!.Kind);
+
+    [Theory]
     [InlineData(1.5e6, 1, true)]
     [InlineData(1.3e6, 1, false)]
     [InlineData(1.5e6, 0.3, false)]
