@@ -1,4 +1,5 @@
 using FastLog.Configs;
+using FastLog.Platform;
 using FastLog.Replication.Repair;
 
 namespace FastLog.Replication.Tests;
@@ -15,7 +16,7 @@ public sealed class ScrubScheduleTests
     [InlineData(3_000)]
     public void A_pass_on_a_fast_disk_takes_half_of_the_period(long gigabytes)
     {
-        var (tookMs, _) = RunPass(gigabytes * Gigabyte, _ => 1_000);
+        var tookMs = RunPass(gigabytes * Gigabyte, _ => 1_000);
 
         Assert.Equal(0.5, tookMs / Defaults.ScrubPeriodMs, tolerance: 0.01);
     }
@@ -24,28 +25,44 @@ public sealed class ScrubScheduleTests
     [InlineData(10, 20)]
     [InlineData(100, 20)]
     [InlineData(3_000, 350)]
-    public void A_pass_that_has_time_takes_a_fiftieth_of_the_time_of_a_busy_disk(long gigabytes, int megabytesPerSecond)
+    public void A_step_that_the_scheduler_held_back_brings_no_further_pause(long gigabytes, int megabytesPerSecond)
     {
-        var (tookMs, workedMs) = RunPass(gigabytes * Gigabyte, _ => megabytesPerSecond);
+        var calmMs = RunPass(gigabytes * Gigabyte, _ => 1_000);
 
-        Assert.Equal(0.02, workedMs / tookMs, tolerance: 0.001);
+        Assert.Equal(calmMs, RunPass(gigabytes * Gigabyte, _ => megabytesPerSecond));
     }
 
     [Theory]
-    [InlineData(300, 10)]
+    [InlineData(125e6, true, 500_000)]
+    [InlineData(125e6, false, CopyService.BytesMax)]
+    [InlineData(0, true, CopyService.BytesMax)]
+    public void A_step_beside_commits_is_one_piece_of_a_limited_device(double limit, bool hasCommits, int stepBytes)
+    {
+        var device = new DiskDevice(new ManualClock());
+        device.Assume(new(limit, 0));
+        if (hasCommits)
+        {
+            device.NoteCommit(seconds: 0.001);
+        }
+
+        Assert.Equal(stepBytes, ScrubSchedule.StepBytes(Defaults.ScrubBytesPerSecondMax, device));
+    }
+
+    [Theory]
+    [InlineData(320, 10)]
     [InlineData(3_000, 50)]
     [InlineData(10_000, 50)]
     public void A_pass_on_a_disk_that_is_always_busy_still_ends_in_its_period(long gigabytes, int megabytesPerSecond)
     {
-        var (tookMs, _) = RunPass(gigabytes * Gigabyte, _ => megabytesPerSecond);
+        var tookMs = RunPass(gigabytes * Gigabyte, _ => megabytesPerSecond);
 
-        Assert.Equal(0.8, tookMs / Defaults.ScrubPeriodMs, tolerance: 0.01);
+        Assert.Equal(0.5, tookMs / Defaults.ScrubPeriodMs, tolerance: 0.01);
     }
 
     [Fact]
     public void A_pass_reads_faster_again_when_the_disk_has_calmed_down()
     {
-        var (tookMs, _) = RunPass(1_000 * Gigabyte, nowMs => nowMs < DayMs ? 20 : 1_000);
+        var tookMs = RunPass(1_000 * Gigabyte, nowMs => nowMs < DayMs ? 2 : 1_000);
 
         Assert.InRange(tookMs / Defaults.ScrubPeriodMs, 0.52, 0.6);
     }
@@ -57,15 +74,15 @@ public sealed class ScrubScheduleTests
     [InlineData(-DayMs, Gigabyte)]
     public void A_late_pass_reads_at_the_highest_rate(long sinceBeganMs, long leftBytes)
     {
-        var needed = ScrubSchedule.NeededBytesPerSecond(Defaults, sinceBeganMs, leftBytes);
+        var rate = ScrubSchedule.BytesPerSecond(Defaults, Gigabyte, leftBytes, sinceBeganMs);
 
-        Assert.Equal(125, ScrubSchedule.DurationMs(4 << 20, tookMs: 100, bytesPerSecond: 1_000_000, needed));
+        Assert.Equal(125, ScrubSchedule.DurationMs(4 << 20, rate));
     }
 
     [Fact]
     public void A_pass_makes_up_for_days_in_which_the_broker_was_down()
     {
-        var (tookMs, _) = RunPass(1_000 * Gigabyte, _ => 1_000, downMs: 5 * DayMs);
+        var tookMs = RunPass(1_000 * Gigabyte, _ => 1_000, downMs: 5 * DayMs);
 
         Assert.Equal(0.8, tookMs / Defaults.ScrubPeriodMs, tolerance: 0.01);
     }
@@ -73,25 +90,21 @@ public sealed class ScrubScheduleTests
     [Fact]
     public void A_pass_whose_logs_have_outgrown_its_plan_goes_on()
     {
-        var needed = ScrubSchedule.NeededBytesPerSecond(Defaults, DayMs, leftBytes: -Gigabyte);
+        var rate = ScrubSchedule.BytesPerSecond(Defaults, Gigabyte, leftBytes: -Gigabyte, DayMs);
 
-        Assert.Equal(2_000, ScrubSchedule.DurationMs(1_000_000, tookMs: 40, bytesPerSecond: 1_000_000, needed));
+        Assert.Equal(1_000, ScrubSchedule.DurationMs(1 << 20, rate));
     }
 
-    private static (double TookMs, double WorkedMs) RunPass(
-        long totalBytes, Func<double, int> megabytesPerSecondAt, double downMs = 0)
+    private static double RunPass(long totalBytes, Func<double, int> megabytesPerSecondAt, double downMs = 0)
     {
-        var bytesPerSecond = ScrubSchedule.BytesPerSecond(Defaults, totalBytes);
-        var stepBytes = ScrubSchedule.StepBytes(bytesPerSecond);
-        var (nowMs, workedMs) = (downMs, 0.0);
-        for (var leftBytes = totalBytes; leftBytes > 0; leftBytes -= stepBytes)
+        const int StepBytes = CopyService.BytesMax;
+        var nowMs = downMs;
+        for (var leftBytes = totalBytes; leftBytes > 0; leftBytes -= StepBytes)
         {
-            var tookMs = stepBytes / 1_000 / megabytesPerSecondAt(nowMs);
-            var needed = ScrubSchedule.NeededBytesPerSecond(Defaults, (long)nowMs, leftBytes);
-            nowMs += ScrubSchedule.DurationMs(stepBytes, tookMs, bytesPerSecond, needed);
-            workedMs += tookMs;
+            var rate = ScrubSchedule.BytesPerSecond(Defaults, totalBytes, leftBytes, (long)nowMs);
+            nowMs += Math.Max(StepBytes / 1e3 / megabytesPerSecondAt(nowMs), ScrubSchedule.DurationMs(StepBytes, rate));
         }
 
-        return (nowMs, workedMs);
+        return nowMs;
     }
 }

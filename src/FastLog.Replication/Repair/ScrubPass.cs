@@ -58,7 +58,7 @@ internal sealed class ScrubPass
     public long? EndOffset { get; set; }
 
     /// <summary>What the next step's pause is made from; null before the first one.</summary>
-    public (double BeganMs, int SizeInBytes, long TookMs)? LastStep { get; set; }
+    public (double BeganMs, int SizeInBytes)? LastStep { get; set; }
 
     /// <summary>Brokers that know no digests, and are not asked again.</summary>
     public HashSet<int> Uncompared { get; } = [];

@@ -1,8 +1,9 @@
 using FastLog.Configs;
+using FastLog.Platform;
 
 namespace FastLog.Replication.Repair;
 
-/// <summary>When a pass begins, and how fast it reads.</summary>
+/// <summary>When a pass begins, and how fast it reads at most. The disk's scheduler makes it yield.</summary>
 internal static class ScrubSchedule
 {
     // A broker that has just started has other work.
@@ -13,9 +14,6 @@ internal static class ScrubSchedule
 
     // What it costs to open and search a segment, so that thousands of small ones are not read in one rush.
     private const int StepBytesMin = 16 * 1024;
-
-    // A step is slow when others use the disk, so a pass that keeps to a share of the time makes way for them.
-    private const double TimeShareMax = 0.02;
 
     // The rest of the period is left for growth and downtime.
     private const double PeriodShareMax = 0.8;
@@ -29,32 +27,28 @@ internal static class ScrubSchedule
         && sinceStartMs >= Math.Min(periodMs, FirstDelayMs)
         && (sinceLastMs >= periodMs || sinceLastMs < 0);
 
-    /// <summary>The rate at which a pass takes half of the period, which leaves it time to yield.</summary>
-    public static long BytesPerSecond(ReplicationConfig config, long totalBytes) => (long)Math.Min(
-        config.ScrubBytesPerSecondMax, Math.Max(BytesPerSecondMin, 2_000.0 * totalBytes / config.ScrubPeriodMs));
-
-    /// <summary>How much a step reads: a second's worth, so that a pause is never long.</summary>
-    public static int StepBytes(long bytesPerSecond) =>
-        (int)Math.Clamp(bytesPerSecond, StepBytesMin, CopyService.BytesMax);
-
-    /// <summary>The lowest rate at which a pass still ends in time. One that is late, or cannot tell because the clock
-    /// was put back, needs the highest.</summary>
-    public static double NeededBytesPerSecond(ReplicationConfig config, long sinceBeganMs, long leftBytes)
+    /// <summary>
+    /// The rate at which a pass takes half of the period, or the higher one that it needs to end in time. One that is
+    /// late, or cannot tell because the clock was put back, needs the highest.
+    /// </summary>
+    public static long BytesPerSecond(ReplicationConfig config, long totalBytes, long leftBytes, long sinceBeganMs)
     {
+        var usual = Math.Max(BytesPerSecondMin, 2_000.0 * totalBytes / config.ScrubPeriodMs);
         var leftMs = (PeriodShareMax * config.ScrubPeriodMs) - sinceBeganMs;
         return leftMs > 0 && sinceBeganMs >= 0
-            ? Math.Min(config.ScrubBytesPerSecondMax, 1_000.0 * Math.Max(leftBytes, 1) / leftMs)
+            ? (long)Math.Min(config.ScrubBytesPerSecondMax, Math.Max(usual, 1_000.0 * leftBytes / leftMs))
             : config.ScrubBytesPerSecondMax;
     }
 
+    /// <summary>
+    /// How much a step reads: a second's worth, so that a pause is never long. The scheduler cannot interrupt a step,
+    /// so it is one piece at most while commits share a device with a limit.
+    /// </summary>
+    public static int StepBytes(long bytesPerSecond, DiskDevice device) => Math.Min(
+        (int)Math.Clamp(bytesPerSecond, StepBytesMin, CopyService.BytesMax),
+        device is { HasCommits: true, Limit.Bytes: > 0 } ? device.PieceBytes : int.MaxValue);
+
     /// <summary>How long a step must take, its pause included.</summary>
-    /// <param name="sizeInBytes">What it has read.</param>
-    /// <param name="tookMs">How long it has worked, and waited for the disk and the other replica.</param>
-    /// <param name="bytesPerSecond">The rate on a calm disk.</param>
-    /// <param name="neededBytesPerSecond">The pass is never slower than this.</param>
-    public static double DurationMs(int sizeInBytes, long tookMs, long bytesPerSecond, double neededBytesPerSecond)
-    {
-        var byteMs = 1_000.0 * Math.Max(sizeInBytes, StepBytesMin);
-        return Math.Min(Math.Max(byteMs / bytesPerSecond, tookMs / TimeShareMax), byteMs / neededBytesPerSecond);
-    }
+    public static double DurationMs(int sizeInBytes, long bytesPerSecond) =>
+        1_000.0 * Math.Max(sizeInBytes, StepBytesMin) / bytesPerSecond;
 }

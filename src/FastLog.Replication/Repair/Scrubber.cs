@@ -153,9 +153,7 @@ public sealed partial class Scrubber : IAsyncDisposable
         {
             if (asked.Pass.Partition is not null)
             {
-                // The operator waits for this pass, so it does not yield.
-                return await ScrubAsync(asked.Pass, asked.BytesPerSecond, asked.BytesPerSecond, cancellation)
-                    .ConfigureAwait(false);
+                return await ScrubAsync(asked.Pass, asked.BytesPerSecond, cancellation).ConfigureAwait(false);
             }
 
             // The operator is to hear what has become of the damage.
@@ -171,9 +169,8 @@ public sealed partial class Scrubber : IAsyncDisposable
 
         if (_pass is { Partition: not null } pass && config.ScrubPeriodMs > 0)
         {
-            var bytesPerSecond = ScrubSchedule.BytesPerSecond(config, pass.TotalBytes);
-            var needed = ScrubSchedule.NeededBytesPerSecond(config, WallMs - _beganMs, pass.LeftBytes);
-            return await ScrubAsync(pass, bytesPerSecond, needed, cancellation).ConfigureAwait(false);
+            var rate = ScrubSchedule.BytesPerSecond(config, pass.TotalBytes, pass.LeftBytes, WallMs - _beganMs);
+            return await ScrubAsync(pass, rate, cancellation).ConfigureAwait(false);
         }
 
         if (_pass is { Partition: null } ended)
@@ -189,13 +186,11 @@ public sealed partial class Scrubber : IAsyncDisposable
         return _repairs.CalmLookMs;
     }
 
-    private async Task<int> ScrubAsync(
-        ScrubPass pass, long bytesPerSecond, double neededBytesPerSecond, CancellationToken cancellation)
+    private async Task<int> ScrubAsync(ScrubPass pass, long bytesPerSecond, CancellationToken cancellation)
     {
         var nowMs = _context.NowMs;
         var dueMs = pass.LastStep is { } last
-            ? last.BeganMs
-                + ScrubSchedule.DurationMs(last.SizeInBytes, last.TookMs, bytesPerSecond, neededBytesPerSecond)
+            ? last.BeganMs + ScrubSchedule.DurationMs(last.SizeInBytes, bytesPerSecond)
             : nowMs;
         if (dueMs >= nowMs + 1)
         {
@@ -251,7 +246,7 @@ public sealed partial class Scrubber : IAsyncDisposable
         Interlocked.Add(ref _readBytes, sizeInBytes);
 
         // Time that went by unused is not made up for in a rush.
-        pass.LastStep = (Math.Max(dueMs, nowMs - 1), sizeInBytes, _context.NowMs - nowMs);
+        pass.LastStep = (Math.Max(dueMs, nowMs - 1), sizeInBytes);
         return pass.Store is { IsWaiting: true } ? StoreWaitMs : 0;
     }
 
@@ -264,8 +259,8 @@ public sealed partial class Scrubber : IAsyncDisposable
         {
             cancellation.ThrowIfCancellationRequested();
             log.Repair.RestoreIfDeleted(offset, cancellation);
-            return log.Scrub.Step(
-                offset, offset < committedEnd ? committedEnd : endOffset, ScrubSchedule.StepBytes(bytesPerSecond));
+            var stepBytes = ScrubSchedule.StepBytes(bytesPerSecond, log.Disk.Device);
+            return log.Scrub.Step(offset, offset < committedEnd ? committedEnd : endOffset, stepBytes);
         }).ConfigureAwait(false);
         if (step.NextOffset <= committedEnd)
         {
