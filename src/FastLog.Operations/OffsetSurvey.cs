@@ -41,7 +41,12 @@ public sealed class OffsetSurvey(
     {
         if (Missing is [var first, ..])
         {
-            var more = Missing.Count > 1 ? $"; {Missing.Count - 1} more partitions do not answer either" : "";
+            var more = Missing.Count switch
+            {
+                1 => "",
+                2 => "; 1 more partition does not answer either",
+                _ => $"; {Missing.Count - 1} more partitions do not answer either",
+            };
             throw new KafkaException(first.ErrorCode, first.Message + more);
         }
     }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using FastLog.Client;
 using FastLog.Protocol;
 
@@ -26,9 +25,7 @@ public static class PartitionLookup
             {
                 throw new KafkaException(
                     ErrorCode.UnknownTopicOrPartition,
-                    string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"topic {topic} has {partitions.Count} partitions, so partition {missing} does not exist"));
+                    $"topic {topic} has {Plural.Partitions(partitions.Count)}, so partition {missing} does not exist");
             }
 
             found.AddRange(partitions

@@ -140,7 +140,7 @@ public sealed class TopicProducer
 
     private KafkaException NoSuchPartition(int partition, int partitionsCount) => new(
         ErrorCode.UnknownTopicOrPartition,
-        $"topic {Topic} has {partitionsCount} partitions, so partition {partition} does not exist");
+        $"topic {Topic} has {Plural.Partitions(partitionsCount)}, so partition {partition} does not exist");
 
     private KafkaException TooLarge(long sizeBound) => new(
         ErrorCode.MessageTooLarge,

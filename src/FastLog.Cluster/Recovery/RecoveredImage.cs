@@ -137,7 +137,8 @@ internal sealed class RecoveredImage(string clusterId, int nodeId)
         }
         else if (count > known.PartitionsCount)
         {
-            _notes.Add($"topic {name} has {count} partitions, according to the partition folders on disk");
+            var noun = count == 1 ? "partition" : "partitions";
+            _notes.Add($"topic {name} has {count} {noun}, according to the partition folders on disk");
         }
 
         for (var index = known?.PartitionsCount ?? 0; index < count; index++)

@@ -49,7 +49,7 @@ internal sealed class ConsumerFleet(LoadTarget target, ConsumeSettings settings,
             if (count > starts.Count)
             {
                 throw new LoadFailedException(
-                    $"{count} consumers cannot share the {starts.Count} partitions of topic {one.Topic}");
+                    $"{count} consumers cannot share the {Plural.Partitions(starts.Count)} of topic {one.Topic}");
             }
 
             PartitionsCount += starts.Count;

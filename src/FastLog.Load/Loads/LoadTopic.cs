@@ -69,7 +69,9 @@ public static class LoadTopic
             if (known.Partitions.Count != target.PartitionsCount)
             {
                 throw new LoadFailedException(
-                    $"topic {target.Topic} has {known.Partitions.Count} partitions, not {target.PartitionsCount}", e);
+                    $"topic {target.Topic} has {Plural.Partitions(known.Partitions.Count)}, "
+                        + $"not {target.PartitionsCount}",
+                    e);
             }
 
             if (target.ReplicasCount > 0 && known.Partitions[0].Replicas.Count != target.ReplicasCount)

@@ -118,7 +118,7 @@ public sealed partial class ControllerState
             return new(
                 ErrorCode.InvalidRequest,
                 "To become a mirror, the topic needs a truncation offset for each "
-                + $"of its {topic.PartitionsCount} partitions.");
+                + $"partition, and it has {topic.PartitionsCount}.");
         }
 
         for (var index = 0; index < cuts.Count; index++)

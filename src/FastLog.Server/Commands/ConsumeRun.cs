@@ -143,7 +143,7 @@ internal sealed class ConsumeRun(ConsumerOptions options)
         {
             throw new KafkaException(
                 ErrorCode.UnknownTopicOrPartition,
-                $"topic {Topic} has {all.Count} partitions, so partition {missing[0]} does not exist");
+                $"topic {Topic} has {Plural.Partitions(all.Count)}, so partition {missing[0]} does not exist");
         }
 
         return [.. all.Where(IsWanted)];

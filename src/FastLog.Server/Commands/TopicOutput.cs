@@ -61,7 +61,7 @@ internal static class TopicOutput
 
     private static void WriteForPeople(CreatedDocument topic, TextWriter writer)
     {
-        var partitions = topic.Partitions >= 0 ? $" with {topic.Partitions} partitions" : "";
+        var partitions = topic.Partitions >= 0 ? $" with {Plural.Partitions(topic.Partitions)}" : "";
         writer.WriteLine($"created topic {topic.Name}{partitions}");
     }
 

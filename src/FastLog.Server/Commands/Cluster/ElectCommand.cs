@@ -79,7 +79,7 @@ internal static class ElectCommand
 
             table.WriteTo(to);
             to.WriteLine(shown.Executed
-                ? $"elected leaders of {shown.Partitions.Count(item => item.Error is null)} partitions"
+                ? $"elected leaders of {Plural.Partitions(shown.Partitions.Count(item => item.Error is null))}"
                 : Preview.Ending);
         },
         writer);

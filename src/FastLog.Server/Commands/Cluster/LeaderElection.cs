@@ -105,7 +105,8 @@ internal sealed record LeaderElection(
     {
         var elected = 0;
         using var line = ProgressLine.Start(
-            _ => $"elected leaders of {Volatile.Read(ref elected)} of {asked.Length} partitions", () => elected);
+            _ => $"elected leaders of {Volatile.Read(ref elected)} of {Plural.Partitions(asked.Length)}",
+            () => elected);
         List<PartitionOutcome> outcomes = [];
         foreach (var some in asked.Chunk(PartitionsPerRequestMax))
         {

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using FastLog.Client;
 using FastLog.Operations;
 using FastLog.Operations.Groups;
@@ -55,8 +54,8 @@ internal static class GroupCommand
             var partitions = await OffsetsTopic.PartitionsAsync(admin, cancellationToken).ConfigureAwait(false);
             if (partitions.Count(partition => partition.LeaderId < 0) is > 0 and var offline)
             {
-                Notices.Tell([$"groups may be missing: {offline} of {partitions.Count} partitions of "
-                    + $"{InternalTopics.ConsumerOffsets} have no leader"]);
+                Notices.Tell([$"groups may be missing: {offline} of {Plural.Partitions(partitions.Count)} of "
+                    + $"{InternalTopics.ConsumerOffsets} {(offline == 1 ? "has" : "have")} no leader"]);
             }
         });
         return command;
@@ -136,9 +135,7 @@ internal static class GroupCommand
                     await admin.DeleteGroupOffsetsAsync(groupId, partitions, cancellationToken).ConfigureAwait(false);
                 }
 
-                Console.WriteLine(string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"deleted the offsets of {partitions.Count} partitions of group {groupId}"));
+                Console.WriteLine($"deleted the offsets of {Plural.Partitions(partitions.Count)} of group {groupId}");
             }
 
             bool IsWanted(TopicAndPartition partition) => wanted.Exists(topic => topic.Topic == partition.Topic

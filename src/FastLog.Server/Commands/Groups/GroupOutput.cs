@@ -91,7 +91,7 @@ internal static class GroupOutput
 
             table.WriteTo(to);
             to.WriteLine(plan.Executed
-                ? $"reset {plan.Partitions.Count} partitions of group {ShownText.Of(plan.GroupId)}"
+                ? $"reset {Plural.Partitions(plan.Partitions.Count)} of group {ShownText.Of(plan.GroupId)}"
                 : plan.MembersCount == 0 ? Preview.Ending
                 : $"nothing was changed: stop the group's members ({plan.MembersCount}), then add --execute to do it");
         },

@@ -64,20 +64,22 @@ internal static class ClusterChecks
     public static IEnumerable<HealthCheck> Partitions(IReadOnlyDictionary<string, IReadOnlyList<PartitionState>> topics)
     {
         var total = topics.Values.Sum(partitions => partitions.Count);
+        var (have, refuse, lack) = total == 1 ? ("has", "refuses", "lacks") : ("have", "refuse", "lack");
         return
         [
-            Check("offline", PartitionTrouble.Offline, HealthStatus.Failed, "have no leader"),
+            Check("offline", PartitionTrouble.Offline, HealthStatus.Failed, $"{have} no leader"),
             .. topics.SelectMany(topic => topic.Value.Select(state => state.Outage).OfType<Outage>()
                 .Select(outage => Explain(topic.Key, outage))).Take(OutagesShownMax),
-            Check("under-min-isr", PartitionTrouble.UnderMinIsr, HealthStatus.Failed, "refuse acks=all"),
-            Check("under-replicated", PartitionTrouble.UnderReplicated, HealthStatus.Warning, "lack in-sync replicas"),
+            Check("under-min-isr", PartitionTrouble.UnderMinIsr, HealthStatus.Failed, $"{refuse} acks=all"),
+            Check(
+                "under-replicated", PartitionTrouble.UnderReplicated, HealthStatus.Warning, $"{lack} in-sync replicas"),
         ];
 
         HealthCheck Check(string name, PartitionTrouble trouble, HealthStatus status, string what)
         {
             var found = topics.SelectMany(topic => topic.Value.Where(state => state.Has(trouble))
                 .Select(state => $"{topic.Key}-{state.Partition.Index}")).ToList();
-            var reason = $"{found.Count} of {total} partitions {what}";
+            var reason = $"{found.Count} of {Plural.Partitions(total)} {what}";
             return found.Count == 0
                 ? HealthCheck.Ok(name, reason)
                 : new HealthCheck(

@@ -57,7 +57,7 @@ internal sealed class StopChecks(int nodeId, IReadOnlyCollection<int> away)
             var hurt = held.Where(isHurt).ToList();
             var lagging = hurt.FindAll(one => one.CanImprove);
             var shown = (lagging.Count > 0 ? lagging : hurt).ConvertAll(one => one.Name);
-            var reason = $"{shown.Count} of its {held.Count} partitions {what}";
+            var reason = $"{shown.Count} of its {Plural.Partitions(held.Count)} {what}";
             return hurt.Count == 0 ? HealthCheck.Ok(name, reason)
                 : lagging.Count > 0 ? HealthCheck.Failed(
                     name, $"{reason}: {HealthCheck.Some(shown)}", "Wait until their other replicas are in sync.")

@@ -1,3 +1,4 @@
+using FastLog.Client;
 using FastLog.Operations.Moves;
 using FastLog.Server.Commands.Output;
 
@@ -18,8 +19,7 @@ internal sealed class MoveProgress
     /// <param name="bytesLeft">What they have to copy.</param>
     public void Add(long atMs, int partitionsCount, long bytesLeft)
     {
-        var partitions = partitionsCount == 1 ? "1 partition" : $"{partitionsCount} partitions";
-        var left = $"{partitions} left, {ByteSize.Show(bytesLeft)} to copy";
+        var left = $"{Plural.Partitions(partitionsCount)} left, {ByteSize.Show(bytesLeft)} to copy";
         _text = _rate.Add(atMs, bytesLeft) is { } forecast
             ? $"{left}, {ByteSize.Show(forecast.BytesPerSecond)}/s, {Age.Show(forecast.LeftMs)} to go"
             : left;

@@ -52,7 +52,7 @@ public sealed class OutageOfBrokersTests
             "t-0 has no replica that is known to be complete; broker 1 is back, but its log is damaged or gone",
             $"{Command} elects broker 1 with what is left of its log, and loses the rest.");
         await ElectAsPlannedAsync(cluster, 1);
-        await UntilSaidAsync(cluster, "0 of 1 partitions have no leader");
+        await UntilSaidAsync(cluster, "0 of 1 partition has no leader");
     });
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class OutageOfBrokersTests
 
         await UntilSaidAsync(cluster, "damaged or gone: t-0 on broker 1", Command);
         await ElectAsPlannedAsync(cluster, 1);
-        await UntilSaidAsync(cluster, "0 of 1 partitions have no leader");
+        await UntilSaidAsync(cluster, "0 of 1 partition has no leader");
         await WriteAsync(cluster, 1);
     });
 
