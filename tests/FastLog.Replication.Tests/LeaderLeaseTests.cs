@@ -82,6 +82,37 @@ public sealed class LeaderLeaseTests
     }
 
     [Fact]
+    public void After_a_pause_the_followers_count_as_lost_until_each_has_a_new_record()
+    {
+        Assert.True(Write(nowMs: 100));
+        Assert.False(_leader.HasLostFollowers(nowMs: 100));
+
+        Fetch(0, nowMs: 3_000, 2, 3);
+        Assert.True(_leader.HasLostFollowers(nowMs: 3_000));
+
+        // Broker 3 may lead by now, before broker 2 knows it.
+        Assert.False(Write(nowMs: 3_001));
+        Fetch(2, nowMs: 3_010, 2);
+        Fetch(1, nowMs: 3_010, 3);
+        Assert.Equal((true, 1), (_leader.HasLostFollowers(nowMs: 3_010), Acknowledged));
+
+        Fetch(2, nowMs: 3_020, 3);
+        Assert.Equal((false, 2), (_leader.HasLostFollowers(nowMs: 3_020), Acknowledged));
+    }
+
+    [Fact]
+    public void The_hold_after_a_late_fetch_ends_although_the_followers_never_reach_the_end()
+    {
+        Fetch(0, nowMs: 900, 2, 3);
+        Assert.False(Write(nowMs: 900));
+        Assert.False(Write(nowMs: 901));
+
+        Fetch(1, nowMs: 902, 2, 3);
+
+        Assert.True(Write(nowMs: 903));
+    }
+
+    [Fact]
     public void A_follower_is_waited_for_until_it_is_known_to_be_silent()
     {
         Fetch(0, nowMs: 500, 2);

@@ -81,6 +81,18 @@ internal sealed class LeaderReplication : ILogListener, IIsrProposer
         }
     }
 
+    /// <summary>See <see cref="LeaderState.HasLostFollowers"/>.</summary>
+    public bool HasLostFollowers
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _state.HasLostFollowers(_context.NowMs);
+            }
+        }
+    }
+
     /// <summary>See <see cref="LeaderState.ReadyHandoverEpoch"/>.</summary>
     public int ReadyHandoverEpoch => _readyHandoverEpoch;
 

@@ -48,7 +48,7 @@ public sealed partial class Partition
     internal bool IsLeftBehind => _isLeftBehind || _turnedAway == TurnedAway.Everybody;
 
     /// <summary>Whether this leader's followers may never get what only it has.</summary>
-    internal bool HasLostFollowers => Followers is { IsFenced: true } or { IsFollowed: false };
+    internal bool HasLostFollowers => Followers?.HasLostFollowers ?? false;
 
     /// <summary>Whether a majority could have replaced this leader. Its end offset and the offsets of its groups would
     /// then be those of the past.</summary>

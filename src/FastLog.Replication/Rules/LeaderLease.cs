@@ -26,6 +26,9 @@ internal sealed class LeaderLease
     /// <summary>Whether an in-sync follower is among the node's <see cref="Rivals"/>.</summary>
     public bool HasRival { get; set; }
 
+    /// <summary>Whether the followers' fetches prove nothing; see <see cref="NoteLateFetch"/>.</summary>
+    public bool FetchesMayBeOld => _endAtLateFetch is not null;
+
     /// <summary>Another replica is to lead soon.</summary>
     public void BeginHandover(long nowMs) => _handoverUntilMs = nowMs + HandoverMs;
 
@@ -55,7 +58,7 @@ internal sealed class LeaderLease
         }
 
         _endAtLateFetch = copiedEnd > _endAtLateFetch ? null : _endAtLateFetch;
-        if ((isInDoubt || _endAtLateFetch is not null) && durableEnd > Math.Max(AcknowledgedEnd, copiedEnd))
+        if ((isInDoubt || FetchesMayBeOld) && durableEnd > Math.Max(AcknowledgedEnd, copiedEnd))
         {
             _held ??= (nowMs, durableEnd);
         }

@@ -103,6 +103,9 @@ internal sealed class LeaderState
     /// <summary>Whether all in-sync followers still fetch from here, so that none of them leads.</summary>
     public bool IsFollowed(long nowMs) => _isr.Committed.All(id => Follows(id, nowMs));
 
+    /// <summary>Whether the followers may never get what only this leader has.</summary>
+    public bool HasLostFollowers(long nowMs) => _isr.IsFenced || Lease.FetchesMayBeOld || !IsFollowed(nowMs);
+
     /// <summary>Whether the controller has refused this epoch, or a rival that can be elected does not fetch.</summary>
     public bool MayBeReplaced(Rivals rivals, long nowMs, bool allowsUnclean) => _isr.IsFenced
         || _image.Replicas.Any(id => rivals.Includes(id) && !Follows(id, nowMs)
