@@ -78,9 +78,22 @@ internal sealed class BadDisk(
 
     private static string TopicOf(string folder) => folder[..Math.Max(0, folder.LastIndexOf('-'))];
 
+    private static bool IsStopped(string threadPath)
+    {
+        try
+        {
+            return File.ReadLines(Path.Combine(threadPath, "status")).Contains("State:\tT (stopped)");
+        }
+        catch (IOException)
+        {
+            // The thread has ended.
+            return true;
+        }
+    }
+
     private async Task RunAsync(Func<BadDisk, Task<string>> strikeAsync, Moment moment, Action<string> tell)
     {
-        node.Pause();
+        await FreezeAsync();
         await ExternalProgram.SucceedAsync("cp", ["-a", node.DataPath, OlderCopy]);
         if (FindOutsideJournal() is { Exists: true } journal)
         {
@@ -94,7 +107,7 @@ internal sealed class BadDisk(
         await Task.Delay(WritingTime);
         if (moment.IsUnderProcess)
         {
-            node.Pause();
+            await FreezeAsync();
             tell($"  node {node.Id}, running: {await strikeAsync(this)}");
             node.Continue();
             await Task.Delay(WritingTime);
@@ -128,6 +141,15 @@ internal sealed class BadDisk(
         }
 
         await UntilWholeAsync();
+    }
+
+    // A thread stops only after its call to the disk. Until then files come and go, and a copy is no snapshot.
+    private Task FreezeAsync()
+    {
+        node.Pause();
+        return cluster.UntilAsync(
+            $"all threads of node {node.Id} have stopped",
+            () => Task.FromResult(Directory.GetDirectories($"/proc/{node.ProcessId}/task").All(IsStopped)));
     }
 
     private async Task<bool> IsVerifiedAsync(string folder)

@@ -105,15 +105,30 @@ internal sealed class ClusterLoad : IAsyncDisposable
     /// <summary>Returns when all that was sent is acknowledged or given up.</summary>
     public Task StopWritersAsync() => Task.WhenAll(_writers.Select(writer => writer.StopAsync()));
 
-    /// <summary>Puts into the history all that somebody has of a partition in the end.</summary>
-    public void TellStored(string who, int partition, IEnumerable<WireRecord> records)
+    /// <summary>Puts into the history all that a partition's leader serves, and returns how many records that is.
+    /// Like any client it starts again when it is sent away, as by the preferred election every five minutes.</summary>
+    public async Task<int> TellServedAsync(int partition, Func<WireClient, Task<IReadOnlyList<WireRecord>>> readAsync)
     {
-        foreach (var record in records)
+        IReadOnlyList<WireRecord> records = [];
+        await _cluster.UntilAsync($"one leader serves all of {_topic}-{partition}", async () =>
         {
-            History.Add(new HistoryEvent(HistoryKind.Stored, who, partition, record.Offset, record.Value!));
-        }
-
-        History.Add(new HistoryEvent(HistoryKind.Whole, who, partition));
+            var leader = await _cluster.ServingLeaderAsync(_topic, partition);
+            await using var client = await leader.OpenAsync();
+            try
+            {
+                records = await readAsync(client);
+                return true;
+            }
+            catch (Exception e) when (e is NotLeaderException or IOException)
+            {
+                // A broker closes consumers' connections after a failover. One that has crashed fails here.
+                await using var again = await leader.OpenAsync();
+                await again.ApiVersionsAsync();
+                return false;
+            }
+        });
+        TellStored("served", partition, records);
+        return records.Count;
     }
 
     /// <summary>Stops the writers, lets the group read to the end, and holds what every replica has on its disk against
@@ -126,15 +141,12 @@ internal sealed class ClusterLoad : IAsyncDisposable
         var ends = new long[_partitions];
         for (var partition = 0; partition < _partitions; partition++)
         {
-            var leader = await _cluster.ServingLeaderAsync(_topic, partition);
-            await using var client = await leader.OpenAsync();
-            var records = await client.ReadAllAsync(_topic, partition);
-            TellStored("served", partition, records);
-            stored += records.Count;
-            ends[partition] = records.Count;
+            var count = await TellServedAsync(partition, client => client.ReadAllAsync(_topic, partition));
+            stored += count;
+            ends[partition] = count;
             foreach (var node in _cluster.Brokers)
             {
-                await TellFilesAsync(node, partition, records.Count);
+                await TellFilesAsync(node, partition, count);
             }
         }
 
@@ -174,6 +186,16 @@ internal sealed class ClusterLoad : IAsyncDisposable
         {
             await client.DisposeAsync();
         }
+    }
+
+    private void TellStored(string who, int partition, IEnumerable<WireRecord> records)
+    {
+        foreach (var record in records)
+        {
+            History.Add(new HistoryEvent(HistoryKind.Stored, who, partition, record.Offset, record.Value!));
+        }
+
+        History.Add(new HistoryEvent(HistoryKind.Whole, who, partition));
     }
 
     // A follower may have the last records a moment later than consumers are given them by the leader.

@@ -79,11 +79,13 @@ internal sealed class DrawnTopic(ServerCluster cluster, string name, TopicPlan p
         var lastOffset = _load.History.Events
             .Where(told => told.Kind == HistoryKind.Acknowledged && told.Partition == partition)
             .MaxBy(told => told.Number).Offset;
-        await using var client = await (await cluster.ServingLeaderAsync(name, partition)).OpenAsync();
-        await cluster.UntilAsync(
-            $"{name}-{partition} serves offset {lastOffset}",
-            async () => await client.EndOffsetAsync(name, partition) > lastOffset);
-        _load.TellStored("served", partition, await client.ReadCompactedAsync(name, partition));
+        await _load.TellServedAsync(partition, async client =>
+        {
+            await cluster.UntilAsync(
+                $"{name}-{partition} serves offset {lastOffset}",
+                async () => await client.EndOffsetAsync(name, partition) > lastOffset);
+            return await client.ReadCompactedAsync(name, partition);
+        });
     }
 
     // The controller notices a directory without its id. A checkpoint's line is topic, partition and offset.

@@ -111,7 +111,7 @@ internal sealed class WireClient(WireConnection connection) : IAsyncDisposable
         while (next < end)
         {
             Fetched fetched = await FetchAsync(topic, partition, next);
-            Assert.Equal(WireErrors.None, fetched.Error);
+            AssertServed(fetched.Error);
             var batch = new List<WireRecord>();
             WireBatch.Decode(fetched.Records, batch);
             Assert.True(batch.Any(record => record.Offset >= next), $"{topic}-{partition} ends at {end}, but nothing can be read at {next}.");
@@ -137,7 +137,7 @@ internal sealed class WireClient(WireConnection connection) : IAsyncDisposable
         while (next < end)
         {
             Fetched fetched = await FetchAsync(topic, partition, next);
-            Assert.Equal(WireErrors.None, fetched.Error);
+            AssertServed(fetched.Error);
             var batch = new List<WireRecord>();
             long behind = WireBatch.Decode(fetched.Records, batch, isCompacted: true);
             Assert.True(behind > next, $"{topic}-{partition} ends at {end}, but nothing can be read at {next}.");
@@ -210,6 +210,16 @@ internal sealed class WireClient(WireConnection connection) : IAsyncDisposable
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => connection.DisposeAsync();
 
+    private static void AssertServed(short error)
+    {
+        if (error is WireErrors.NotLeaderOrFollower or WireErrors.LeaderNotAvailable)
+        {
+            throw new NotLeaderException(error);
+        }
+
+        Assert.Equal(WireErrors.None, error);
+    }
+
     // A coordinator that has just been made, or has just started, says that it is not yet ready.
     private static async Task WhenCoordinatedAsync(Func<Task<short>> ask)
     {
@@ -247,7 +257,7 @@ internal sealed class WireClient(WireConnection connection) : IAsyncDisposable
     private async Task<long> OffsetAsync(string topic, int partition, long timestamp)
     {
         var (error, offset) = await ListOffsetAsync(topic, partition, timestamp);
-        Assert.Equal(WireErrors.None, error);
+        AssertServed(error);
         return offset;
     }
 
