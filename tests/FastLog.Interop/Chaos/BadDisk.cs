@@ -13,6 +13,7 @@ internal sealed class BadDisk(
     private const string MetadataFolder = "__cluster_metadata-0";
     private const string Journal = "commit-journal";
     private const string Format = "fastlog-format";
+    private const string Checkpoints = "*-checkpoint";
     private const string OffsetsTopic = "__consumer_offsets";
     private const int EntryBytes = 200;
 
@@ -253,15 +254,16 @@ internal sealed class BadDisk(
             ? new FileInfo(line.Groups[1].Value)
             : null;
 
-    private string HitPartition() => _hitFolder = AnyPartition();
+    private string HitPartition() => _hitFolder = AnyPartitionWith("*.log");
 
-    private string AnyPartition() => Any(node.LogDirectories
+    private string AnyPartitionWith(string pattern) => Any(node.LogDirectories
         .SelectMany(path => new DirectoryInfo(path).EnumerateDirectories())
         .Where(folder => TopicOf(folder.Name) is var topic
             && (topic == load.Topic || topic == OffsetsTopic || drawn.Current.Any(one => one.Name == topic))
-            && folder.EnumerateFiles("*.log").Any(file => file.Length > 0))).Name;
+            && folder.EnumerateFiles(pattern).Any(file => file.Length > 0))).Name;
 
-    private FileInfo AnyCheckpoint() => AnyFile(random.Next(4) == 0 ? AnyPartition() : "", "*-checkpoint");
+    // A new partition has no checkpoint for its first seconds.
+    private FileInfo AnyCheckpoint() => AnyFile(random.Next(4) == 0 ? AnyPartitionWith(Checkpoints) : "", Checkpoints);
 
     private FileInfo AnyFile(string folder, string pattern) =>
         Any(new DirectoryInfo(PathOf(folder)).EnumerateFiles(pattern).Where(file => file.Length > 0));
