@@ -9,6 +9,7 @@
 //                                         Aborted TRANSACTION
 //   GivenUp TRANSACTION REASON
 const { Kafka, logLevel, Partitioners } = require('kafkajs')
+require('./idle-timer')
 
 const [servers, topic, partitions, id, life] = process.argv.slice(2)
 const retry = { initialRetryTime: 50, maxRetryTime: 500, retries: 100 }
