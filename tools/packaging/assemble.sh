@@ -4,6 +4,7 @@
 #   tools/packaging/assemble.sh PROGRAM_FOLDER OUTPUT_FOLDER [ARCHITECTURE COMMAND...]
 #
 # A program for another architecture cannot print its man pages here: COMMAND starts one that can.
+# FASTLOG_GZIP_LEVEL, from 1 to 9, trades the size of both packages for time.
 set -euo pipefail
 umask 022
 
@@ -17,6 +18,7 @@ fastlog=("${@:4}")
 build=$("${fastlog[@]}" --version)
 # Names of files and tags of images go without the commit.
 version=${build%%+*}
+gzip_level=${FASTLOG_GZIP_LEVEL:-6}
 stage=$(mktemp -d)
 trap 'rm -rf "$stage"' EXIT
 
@@ -73,12 +75,13 @@ make_deb() {
   # For dpkg, 1.0.0~rc1 comes before 1.0.0.
   sed -e "s/@VERSION@/${version/-/\~}/" -e "s/@BUILD@/$build/" -e "s/@ARCHITECTURE@/$architecture/" \
     -e "s/@SIZE@/$(du -sk "$root" | cut -f1)/" "$sources/debian/control" >"$root/DEBIAN/control"
-  dpkg-deb --root-owner-group -Zgzip -z6 --build "$root" "$output" >/dev/null
+  dpkg-deb --root-owner-group -Zgzip -z"$gzip_level" --build "$root" "$output" >/dev/null
 }
 
 mkdir -p "$output"
 make_prefix "$stage/fastlog"
-tar -C "$stage" --sort=name --owner=0 --group=0 -czf "$output/fastlog-$version-linux-$architecture.tar.gz" fastlog
+tar -C "$stage" --sort=name --owner=0 --group=0 -I "gzip -$gzip_level" \
+  -cf "$output/fastlog-$version-linux-$architecture.tar.gz" fastlog
 make_deb "$stage/fastlog"
 make_chart
 install -m 644 "$sources"/{Containerfile,container.properties,compose.yaml,compose.cluster.yaml} "$output"

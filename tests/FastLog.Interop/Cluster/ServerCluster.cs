@@ -110,9 +110,13 @@ internal sealed class ServerCluster : IAsyncDisposable
     /// <summary>A client for questions about the cluster.</summary>
     public AdminClient Admin { get; }
 
+    /// <summary>Configures nodes that are broker and controller each, for <see cref="StartStoppedAsync"/>.</summary>
+    public static ServerCluster CreateCombined(int count, params string[] properties) =>
+        new(count, count, isCombined: true, links: null, properties);
+
     /// <summary>Starts nodes that are broker and controller each.</summary>
     public static Task<ServerCluster> StartCombinedAsync(int count, params string[] properties) =>
-        StartAsync(new ServerCluster(count, count, isCombined: true, links: null, properties));
+        StartAsync(CreateCombined(count, properties));
 
     /// <summary>The same, one for each layout, with links between them that can be cut.</summary>
     public static Task<ServerCluster> StartLinkedAsync(DiskLayout[] layouts, params string[] properties) => StartAsync(
@@ -272,9 +276,12 @@ internal sealed class ServerCluster : IAsyncDisposable
             }
 
             AssertNoWrongThread();
-            Assert.True(Stopwatch.GetElapsedTime(begin) < WaitTimeMax,
-                $"In {WaitTimeMax.TotalSeconds} s it did not come to this: {what}. {reason}\n"
-                + string.Join('\n', Nodes.Select(node => node.Output)));
+            if (Stopwatch.GetElapsedTime(begin) >= WaitTimeMax)
+            {
+                Assert.Fail($"In {WaitTimeMax.TotalSeconds} s it did not come to this: {what}. {reason}\n"
+                    + string.Join('\n', Nodes.Select(node => node.Output)));
+            }
+
             await Task.Delay(WaitCheckTime);
         }
     }

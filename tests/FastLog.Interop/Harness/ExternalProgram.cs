@@ -13,7 +13,7 @@ internal sealed record ProgramResult(int ExitCode, byte[] Output, string Errors)
     public string Text => System.Text.Encoding.UTF8.GetString(Output);
 
     /// <summary>Its stdout as lines, without the end of the last one.</summary>
-    public string[] Lines => Text.Length == 0 ? [] : Text.TrimEnd('\n').Split('\n');
+    public string[] Lines => Output.Length == 0 ? [] : Text.TrimEnd('\n').Split('\n');
 }
 
 /// <summary>Runs programs we did not write.</summary>
@@ -53,8 +53,12 @@ internal static class ExternalProgram
     {
         string[] all = [.. arguments];
         ProgramResult result = await RunAsync(program, all, input, environment);
-        Assert.True(result.ExitCode == 0,
-            $"{program} {string.Join(' ', all)} ended with {result.ExitCode}:\n{result.Errors}\n{result.Text}");
+        if (result.ExitCode != 0)
+        {
+            Assert.Fail(
+                $"{program} {string.Join(' ', all)} ended with {result.ExitCode}:\n{result.Errors}\n{result.Text}");
+        }
+
         return result;
     }
 

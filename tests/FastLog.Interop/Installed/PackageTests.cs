@@ -17,7 +17,8 @@ public sealed class PackageTests
             [
                 Path.Combine(TestRunPaths.Repository, "tools/packaging/assemble.sh"),
                 Path.GetDirectoryName(TestRunPaths.Server)!, folder.Path,
-            ]);
+            ],
+            environment: new Dictionary<string, string> { ["FASTLOG_GZIP_LEVEL"] = "1" });
         await ExternalProgram.SucceedAsync(
             "env", ["-C", folder.Path, "sh", "-ec", "dpkg-deb -R *.deb deb; tar -xzf *.gz; diff -r fastlog deb/usr"]);
         var root = Path.Combine(folder.Path, "deb");

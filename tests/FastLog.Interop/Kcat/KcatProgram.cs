@@ -36,7 +36,11 @@ internal sealed class KcatProgram(BrokerProcess broker)
     private static KcatRecord Parse(string line)
     {
         string[] parts = line.Split('\t', 4);
-        Assert.True(parts.Length == 4, $"kcat printed a line that is no record: {line}");
+        if (parts.Length != 4)
+        {
+            Assert.Fail($"kcat printed a line that is no record: {line}");
+        }
+
         return new KcatRecord(
             int.Parse(parts[0], CultureInfo.InvariantCulture),
             long.Parse(parts[1], CultureInfo.InvariantCulture),

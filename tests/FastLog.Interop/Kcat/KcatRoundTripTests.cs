@@ -38,11 +38,7 @@ public sealed class KcatRoundTripTests(KcatBroker fixture) : IClassFixture<KcatB
     private static void AssertOffsetsHaveNoGaps(IReadOnlyList<KcatRecord> received)
     {
         var next = new long[KcatBroker.Partitions];
-        foreach (KcatRecord record in received)
-        {
-            Assert.Equal(next[record.Partition]++, record.Offset);
-        }
-
+        Assert.DoesNotContain(received, record => record.Offset != next[record.Partition]++);
         Assert.All(next, records => Assert.NotEqual(0, records));
     }
 
@@ -54,9 +50,9 @@ public sealed class KcatRoundTripTests(KcatBroker fixture) : IClassFixture<KcatB
         foreach (KcatRecord record in received)
         {
             partitionOf.TryAdd(record.Line.Key, record.Partition);
-            Assert.Equal(partitionOf[record.Line.Key], record.Partition);
         }
 
+        Assert.DoesNotContain(received, record => record.Partition != partitionOf[record.Line.Key]);
         for (int partition = 0; partition < KcatBroker.Partitions; partition++)
         {
             TextLine[] expected = [.. sent.Where(line => partitionOf.GetValueOrDefault(line.Key, -1) == partition)];

@@ -15,9 +15,11 @@ internal sealed class SocketOwners(Func<IEnumerable<int>> processIds)
     private const int RemoteColumn = 2;
     private const int InodeColumn = 9;
 
-    private static readonly string[] Tables = ["/proc/net/tcp", "/proc/net/tcp6"];
+    // Nodes connect with dual-mode sockets, so a look mostly ends within the first table.
+    private static readonly string[] Tables = ["/proc/net/tcp6", "/proc/net/tcp"];
 
     private readonly Lock _lock = new();
+    private HashSet<(int Local, int Remote)> _wanted = [];
     private Task _last = Task.CompletedTask;
     private Task<Dictionary<(int Local, int Remote), int>>? _next;
 
@@ -28,6 +30,7 @@ internal sealed class SocketOwners(Func<IEnumerable<int>> processIds)
         Task<Dictionary<(int Local, int Remote), int>> look;
         lock (_lock)
         {
+            _wanted.Add(ports);
             _last = look = _next ??= _last.ContinueWith(_ => Look(), TaskScheduler.Default);
         }
 
@@ -55,10 +58,13 @@ internal sealed class SocketOwners(Func<IEnumerable<int>> processIds)
 
     private Dictionary<(int Local, int Remote), int> Look()
     {
+        HashSet<(int Local, int Remote)> wanted;
         lock (_lock)
         {
             // A connection that comes from now on may be missed by this look.
             _next = null;
+            wanted = _wanted;
+            _wanted = [];
         }
 
         var files = processIds().SelectMany(FilesOf, (id, file) => (id, file)).ToLookup(one => one.file, one => one.id);
@@ -68,7 +74,14 @@ internal sealed class SocketOwners(Func<IEnumerable<int>> processIds)
             var columns = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
             foreach (var id in files[$"socket:[{columns[InodeColumn]}]"])
             {
-                owners[(PortOf(columns[LocalColumn]), PortOf(columns[RemoteColumn]))] = id;
+                var ports = (PortOf(columns[LocalColumn]), PortOf(columns[RemoteColumn]));
+                owners[ports] = id;
+                wanted.Remove(ports);
+            }
+
+            if (wanted.Count == 0)
+            {
+                break;
             }
         }
 

@@ -51,9 +51,9 @@ public sealed class DrillTests(AzuriteServer azurite) : IClassFixture<AzuriteSer
 
     private async Task DrillAsync(string[] store)
     {
-        await using var cluster =
-            await ServerCluster.StartCombinedAsync(3, [.. store, "remote.log.manager.task.interval.ms=100"]);
+        await using var cluster = ServerCluster.CreateCombined(3, [.. store, "remote.log.manager.task.interval.ms=100"]);
         await AddListenersAsync(cluster);
+        await cluster.StartStoppedAsync();
         await cluster.Admin.SetPasswordAsync(Login.SaslUsername, Login.SaslPassword, ["SCRAM-SHA-256"]);
         await CreateAsync(cluster, Payments, ("remote.storage.enable", "true"), ("segment.ms", "200"));
         await CreateAsync(cluster, Sums, ("cleanup.policy", "compact"), ("fastlog.remote.snapshot.enable", "true"));
@@ -94,9 +94,13 @@ public sealed class DrillTests(AzuriteServer azurite) : IClassFixture<AzuriteSer
         var leader = await cluster.LeaderAsync(Payments, 0);
         var replicas = (await cluster.Admin.DescribeLogDirsAsync(leader.Id, [Payments]))
             .SelectMany(directory => directory.Replicas);
+        if (replicas.Single().Tiers?.RemoteEndOffset != 5)
+        {
+            return false;
+        }
+
         var preview = await ExternalProgram.RunAsync(TestRunPaths.Server, restore);
-        return replicas.Single().Tiers?.RemoteEndOffset == 5
-            && preview.ExitCode == 0
+        return preview.ExitCode == 0
             && JsonElement.Parse(preview.Text) is var report
             && report.GetProperty("parts").EnumerateArray().Sum(part => part.GetProperty("savedCount").GetInt32()) == 3
             && report.GetProperty("topics")[1].GetProperty("partitions")[0].GetProperty("endOffset").GetInt32() == 1;
@@ -104,7 +108,6 @@ public sealed class DrillTests(AzuriteServer azurite) : IClassFixture<AzuriteSer
 
     private async Task AddListenersAsync(ServerCluster cluster)
     {
-        await cluster.KillAllAsync();
         foreach (var node in cluster.Nodes)
         {
             var file = Directory.GetFiles(Path.GetDirectoryName(node.LogPath)!, "*.properties").Single();
@@ -119,10 +122,7 @@ public sealed class DrillTests(AzuriteServer azurite) : IClassFixture<AzuriteSer
                 "sasl.enabled.mechanisms=SCRAM-SHA-256",
                 $"schema.registry.listeners={(node.Id == 1 ? _registry.Url : "")}",
             ]);
-            node.EmptyDisk();
         }
-
-        await cluster.StartStoppedAsync();
     }
 
     private async Task PayAsync(params long[] amounts)
