@@ -43,6 +43,9 @@ internal sealed class DiskDevice(TimeProvider time, CoreGauge? cores = null)
     /// <summary>Whether the device has made a commit within the last moments.</summary>
     public bool HasCommits => _shares.HasCommits(Now);
 
+    /// <inheritdoc cref="DiskShares.PromisedShare"/>
+    public double PromisedShare => _shares.PromisedShare(Now);
+
     /// <summary>Whether commits have queued in the last window because the cores were full.</summary>
     public bool LacksCores { get; private set; }
 

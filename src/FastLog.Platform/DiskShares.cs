@@ -45,6 +45,19 @@ internal sealed class DiskShares
     public double WaitOf(DiskClass kind, double now, bool isQueued = false) =>
         IsBackground(kind) && HasCommits(now) ? Math.Max(0, Math.Min(_idleAt, MinimumDueAt(kind, isQueued)) - now) : 0;
 
+    /// <summary>The share of the device that is promised to background work: each minimum in use, and at least one.
+    /// </summary>
+    public double PromisedShare(double now)
+    {
+        var usedCount = 0;
+        foreach (var dueAt in _minimumDueAt)
+        {
+            usedCount += dueAt > Math.Max(0, now - CreditSecondsMax) ? 1 : 0;
+        }
+
+        return ShareMin * Math.Max(1, usedCount);
+    }
+
     private ref double MinimumDueAt(DiskClass kind, bool isQueued) => ref _minimumDueAt[(int)kind, isQueued ? 1 : 0];
 
     private void Postpone(ref double dueAt, long bytes, double bytesPerSecond, double now)

@@ -17,6 +17,7 @@ public sealed class OverLimitTests
     private readonly ManualClock _clock = new();
     private readonly DiskDevice _device;
     private readonly CommitPlanning _planning;
+    private DiskClass[] _busyClasses = [];
     private int _nowMs;
 
     public OverLimitTests()
@@ -93,6 +94,20 @@ public sealed class OverLimitTests
         Assert.Equal(TimeSpan.Zero, _device.WaitOf(DiskClass.Consumer));
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public void The_planner_makes_room_for_each_minimum_that_is_used(int classesCount, bool saves)
+    {
+        _busyClasses = new[] { DiskClass.Consumer, DiskClass.Maintenance }[..classesCount];
+        Run(megabytesPerSecond: 44);
+        Assert.Equal(saves ? 1 : 0, Run(megabytesPerSecond: 44));
+
+        _busyClasses = [];
+        Run(megabytesPerSecond: 40);
+        Assert.Equal(0, Run(megabytesPerSecond: 44));
+    }
+
     private bool SavesAfter(int burstBytes)
     {
         RunRound(burstBytes, QuickMs);
@@ -107,6 +122,7 @@ public sealed class OverLimitTests
     private bool RunRound(int sizeInBytes, int stepMs)
     {
         var (began, saves) = (_nowMs / 1000.0, false);
+        Array.ForEach(_busyClasses, kind => _device.Charge(kind, 10_000 * RoundMs));
         _planning.BeginRound(writesTwice: true);
         for (var log = 0; log < sizeInBytes / LogBytes; log++)
         {

@@ -16,8 +16,9 @@ internal sealed class CommitPlanning(PlannerScale scale, DiskDevice device)
     private const double SavingSecondsMin = 0.012;
     private const double OwedSecondsMax = 0.1;
 
-    /// <summary>The rest of what is usable is for reads, which have a minimum.</summary>
-    private const double WritesShareMax = 0.95;
+    /// <summary>Commits and the minimums of background work may fill the device, which is a little more than is usable.
+    /// </summary>
+    private const double FullShare = 1.05;
 
     private const double SlowFactor = 4;
     private const double QueuedShare = 1 - (1 / SlowFactor);
@@ -26,6 +27,7 @@ internal sealed class CommitPlanning(PlannerScale scale, DiskDevice device)
     private CommitPlanner _planner = new(scale);
     private CommitWindow _window;
     private double? _bytesPerWrite;
+    private double _writesShare = FullShare - device.PromisedShare;
     private double _owedSeconds;
     private double _seconds;
     private double _slowUntil;
@@ -120,6 +122,7 @@ internal sealed class CommitPlanning(PlannerScale scale, DiskDevice device)
         if (_window.Seconds * 1000 >= scale.WindowMs)
         {
             device.Observe(_window.ForModel(scale));
+            _writesShare = FullShare - device.PromisedShare;
             _isLimitTried = device.UsableBytesPerSecond > device.Limit.Bytes;
             (Load, RoundMs) = (LoadAfter(_window), _window.Seconds * 1000 / Math.Max(1, _window.RoundsCount));
             RecordBytesPerSecond = _window.Planned.RecordBytes / _window.Seconds;
@@ -133,7 +136,7 @@ internal sealed class CommitPlanning(PlannerScale scale, DiskDevice device)
         * (device.UsableBytesPerSecond is > 0 and var rate ? Math.Min(1, 2 * RecordBytesPerSecond / rate) : 0);
 
     private void Owe(long bytes) =>
-        _owedSeconds += device.UsableBytesPerSecond is > 0 and var rate ? bytes / (WritesShareMax * rate) : 0;
+        _owedSeconds += device.UsableBytesPerSecond is > 0 and var rate ? bytes / (_writesShare * rate) : 0;
 
     /// <summary>Writes of this mean size use the same share of the device's bytes as of its requests.</summary>
     private double BalancedWriteBytes()
