@@ -51,7 +51,8 @@ public sealed class DrillTests(AzuriteServer azurite) : IClassFixture<AzuriteSer
 
     private async Task DrillAsync(string[] store)
     {
-        await using var cluster = ServerCluster.CreateCombined(3, [.. store, "remote.log.manager.task.interval.ms=100"]);
+        await using var cluster =
+            ServerCluster.CreateCombined(3, [.. store, "remote.log.manager.task.interval.ms=100"]);
         await AddListenersAsync(cluster);
         await cluster.StartStoppedAsync();
         await cluster.Admin.SetPasswordAsync(Login.SaslUsername, Login.SaslPassword, ["SCRAM-SHA-256"]);
