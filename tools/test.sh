@@ -53,7 +53,8 @@ build() {
   paths=$(sed 's/.*/"&"/' <<<"$projects" | paste -sd ,)
   echo "{ \"solution\": { \"path\": \"../FastLog.sln\", \"projects\": [$paths] } }" >artifacts/tests.slnf
   [ "${FASTLOG_SERVER:-}" != "$published/fastlog" ] || publish=(-p:TestExecutableFolder="$published")
-  compile build artifacts/tests.slnf "${publish[@]}"
+  # Much of a project's build runs on one thread or waits, so one more project keeps the cores busy.
+  compile build artifacts/tests.slnf -m:$(($(nproc) + 1)) "${publish[@]}"
 }
 
 install_and_build() {
