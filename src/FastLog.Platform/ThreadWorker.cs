@@ -4,13 +4,16 @@ namespace FastLog.Platform;
 internal sealed class ThreadWorker(string name, Func<int> turn, ThreadPriority priority) : IWorker
 {
     private readonly object _gate = new();
-    private readonly WakeFlag _woken = new();
+    private WakeFlag? _woken;
     private volatile Thread? _thread;
     private volatile bool _isClosed;
 
+    // A flag takes pinned memory, which is slow to allocate, and many workers are never woken.
+    private WakeFlag Woken => LazyInitializer.EnsureInitialized(ref _woken, static () => new WakeFlag());
+
     public void Wake()
     {
-        _woken.Set();
+        Woken.Set();
         if (_thread is not null)
         {
             return;
@@ -34,7 +37,8 @@ internal sealed class ThreadWorker(string name, Func<int> turn, ThreadPriority p
             _isClosed = true;
         }
 
-        _woken.Set();
+        // The flag exists before the thread does.
+        _woken?.Set();
         if (_thread != Thread.CurrentThread)
         {
             _thread?.Join();
@@ -51,7 +55,7 @@ internal sealed class ThreadWorker(string name, Func<int> turn, ThreadPriority p
 
     private bool WaitForTurn(int pauseMs)
     {
-        _woken.Wait(pauseMs);
+        Woken.Wait(pauseMs);
         return !_isClosed;
     }
 }

@@ -165,7 +165,7 @@ public sealed class BatchFileReader : IDisposable
         // Not more than the file holds, whatever the length field says.
         int size = checked((int)header.TotalSizeInBytes);
         if (_buffer.Length < size)
-            _buffer = new byte[Math.Max(size, 64 * 1024)];
+            _buffer = new byte[Math.Max(size, Math.Min(_buffer.Length, 32 * 1024) * 2)];
         int read = _file.Read(position, _buffer.AsSpan(0, size));
         Batch = _buffer.AsMemory(0, size);
         return read == size && new RecordBatchView(Batch.Span).IsCrcValid;
