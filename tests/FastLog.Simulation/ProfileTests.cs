@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using FastLog.Simulation.Brokers;
 using FastLog.Simulation.Machines;
 
@@ -7,6 +8,9 @@ namespace FastLog.Simulation;
 public sealed class ProfileTests(ITestOutputHelper output)
 {
     private const int SearchedSeedsMax = 300;
+
+    // One history often reaches several rare branches.
+    private static readonly ConcurrentDictionary<(string Profile, int Seed), RareBranch[]> Reached = [];
 
     public static TheoryData<string> Names => [.. Profile.All.Select(profile => profile.Name)];
 
@@ -80,7 +84,7 @@ public sealed class ProfileTests(ITestOutputHelper output)
         var branch = RareBranch.All.Single(one => one.Name == name);
 
         var found = RememberedSeeds.OfTests.Find(
-            name, SearchedSeedsMax, seed => Profile.Find(branch.Profile)!.Trace(seed).Exists(branch.IsIn));
+            name, SearchedSeedsMax, seed => ReachedBy(branch.Profile, seed).Contains(branch));
 
         output.WriteLine($"./tools/simulate.sh {branch.Profile} 1 {found}");
     }
@@ -104,4 +108,10 @@ public sealed class ProfileTests(ITestOutputHelper output)
         Assert.Contains("./tools/simulate.sh odd 1 7 fails: it broke", printed.ToString(), StringComparison.Ordinal);
         Assert.Matches($"{branch.Name} +5 +4", printed.ToString());
     }
+
+    private static RareBranch[] ReachedBy(string profile, int seed) => Reached.GetOrAdd((profile, seed), _ =>
+    {
+        var trace = Profile.Find(profile)!.Trace(seed);
+        return [.. RareBranch.All.Where(branch => trace.Exists(branch.IsIn))];
+    });
 }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using FastLog.Replication.Partitions;
 using FastLog.Simulation.Brokers;
 using FastLog.Simulation.Machines;
@@ -58,6 +59,7 @@ internal sealed class SyncedRecordsCheck
     private void See(int brokerId, Replica replica)
     {
         var key = (brokerId, replica.TopicId, replica.Index);
-        _seenEnds[key] = Math.Max(_seenEnds.GetValueOrDefault(key), replica.Log.DurableEndOffset);
+        ref var end = ref CollectionsMarshal.GetValueRefOrAddDefault(_seenEnds, key, out _);
+        end = Math.Max(end, replica.Log.DurableEndOffset);
     }
 }

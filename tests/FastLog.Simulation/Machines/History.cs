@@ -9,10 +9,9 @@ internal sealed class History(ManualClock clock, Action<string>? tell)
     public bool IsTold => tell is not null;
 
     /// <summary>Writes an event down.</summary>
-    public void Note(ref DefaultInterpolatedStringHandler happened)
+    public void Note([InterpolatedStringHandlerArgument("")] ref NoteText happened)
     {
         var passedMs = clock.GetTimestamp() / TimeSpan.TicksPerMillisecond;
-        tell?.Invoke($"{(passedMs - SimulatedWorld.BeginMs) / 1000.0,8:0.000} {happened.Text}");
-        happened.Clear();
+        tell?.Invoke($"{(passedMs - SimulatedWorld.BeginMs) / 1000.0,8:0.000} {happened.ToStringAndClear()}");
     }
 }

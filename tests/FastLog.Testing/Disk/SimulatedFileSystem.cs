@@ -313,9 +313,15 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
         lock (Gate)
         {
             object? node = _root;
-            foreach (var name in Names(path))
+            foreach (var range in path.AsSpan().Split('/'))
             {
-                node = node is SimulatedFolder folder && folder.Entries.TryGetValue(name, out var next) ? next : null;
+                if (path.AsSpan(range) is { IsEmpty: false } name)
+                {
+                    node = node is SimulatedFolder folder
+                        && folder.Entries.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(name, out var next)
+                        ? next
+                        : null;
+                }
             }
 
             return node;
