@@ -64,7 +64,19 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
 
     public FetchLane LaneAt(long nowMs) => _pace.LaneAt(nowMs);
 
-    public void MoveTo(ReplicaFetcher? fetcher) => _fetcher = fetcher;
+    public void MoveTo(ReplicaFetcher? fetcher)
+    {
+        using (owner.Gate.Enter())
+        {
+            // The logs were compared over another connection, and the source may have restarted between the two.
+            if (fetcher != _fetcher)
+            {
+                Doubt();
+            }
+
+            _fetcher = fetcher;
+        }
+    }
 
     public FetchAsk? Next(long nowMs, ref long retryAtMs, bool isAhead = false)
     {
