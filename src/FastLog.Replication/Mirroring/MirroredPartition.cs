@@ -264,8 +264,11 @@ internal sealed partial class MirroredPartition(
             var lagMs = context.NowMs - (_committed.CompleteMs == long.MinValue ? _ledSinceMs : _committed.CompleteMs);
             data.LagMs = IsComplete && lagMs < FreshMs ? 0 : Math.Max(1, lagMs);
             data.MayHaveGaps = MayHaveGaps;
-            data.Problem ??= _fault ?? _route.Place.Problem ?? FindStall() ?? _follower?.Problem;
-            data.State = (sbyte)((_fault ?? Recorded.Fault) is not null || _route.Place.IsLost ? MirrorState.Failed
+
+            // The caller's image may not show a fault that was recorded just now.
+            var fault = _fault ?? Recorded.Fault;
+            data.Problem ??= fault ?? _route.Place.Problem ?? FindStall() ?? _follower?.Problem;
+            data.State = (sbyte)(fault is not null || _route.Place.IsLost ? MirrorState.Failed
                 : _route.Source is null ? (MirrorState)data.State
                 : data.Problem is null ? MirrorState.Mirroring
                 : MirrorState.Waiting);
