@@ -384,7 +384,9 @@ public sealed class OldSourceTests : IAsyncLifetime
 
         _source.Batches.ForEach(batch => RecordBatchHeader.WritePartitionLeaderEpoch(batch, 0));
         Assert.Equal(_source.Batches.SelectMany(one => one), FetchedRecord.BytesOf(_client.FetchOne("t", 0).Records));
-        var asked = _source.AskedOffsets.ToArray();
+
+        // The last batch is asked for again in any case, when the partition changes its lane.
+        var asked = _source.AskedOffsets.Where(offset => offset < end - 1).ToArray();
         Assert.NotEqual(asked.Order(), asked);
     }
 
