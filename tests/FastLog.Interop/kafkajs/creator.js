@@ -5,7 +5,6 @@
 //   created NAME
 //   refused NAME REASON
 const { Kafka, logLevel } = require('kafkajs')
-require('./idle-timer')
 
 const [servers, prefix] = process.argv.slice(2)
 const admin = new Kafka({ clientId: 'creator', brokers: servers.split(','), logLevel: logLevel.NOTHING }).admin()

@@ -7,7 +7,6 @@
 // Generations are counted here, from 1. Lines are written before their offsets are committed, so that whatever was
 // committed was told.
 const { Kafka, logLevel } = require('kafkajs')
-require('./idle-timer')
 
 const [servers, groupId, topic, sessionTimeout] = process.argv.slice(2)
 const tell = line => process.stdout.write(`${line}\n`)

@@ -9,7 +9,6 @@
 //                                         Aborted TRANSACTION
 //   GivenUp TRANSACTION REASON
 const { Kafka, logLevel, Partitioners } = require('kafkajs')
-require('./idle-timer')
 
 const [servers, topic, partitions, id, life] = process.argv.slice(2)
 const retry = { initialRetryTime: 50, maxRetryTime: 500, retries: 100 }

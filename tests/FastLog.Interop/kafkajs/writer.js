@@ -7,7 +7,6 @@
 //   Acknowledged NAME PARTITION OFFSET NAME:NUMBER
 //   GivenUp NAME PARTITION -1 NAME:NUMBER REASON
 const { Kafka, logLevel, Partitioners } = require('kafkajs')
-require('./idle-timer')
 
 const [servers, topic, partitions, name, pauseMs] = process.argv.slice(2)
 const isPlain = name.startsWith('plain')
