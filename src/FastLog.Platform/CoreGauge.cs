@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using FastLog.Records;
 
 namespace FastLog.Platform;
@@ -10,10 +9,7 @@ namespace FastLog.Platform;
 /// </summary>
 internal sealed class CoreGauge
 {
-    private const double FullShare = 0.85;
-    private const int TimesCount = 8;
-
-    private (long Busy, long Total) _machine;
+    private CoreTicks _machine;
     private (TimeSpan Used, long Timestamp) _process;
 
     /// <summary>Whether the machine, or a container's part of it, was full since the last call.</summary>
@@ -28,20 +24,14 @@ internal sealed class CoreGauge
         using var self = Process.GetCurrentProcess();
         (_machine, _process) = (ReadMachine(), (self.TotalProcessorTime, time.GetTimestamp()));
         var allowed = time.GetElapsedTime(process.Timestamp, _process.Timestamp) * Environment.ProcessorCount;
-        return _machine.Busy - machine.Busy > FullShare * (_machine.Total - machine.Total)
-            || _process.Used - process.Used > FullShare * allowed;
+        return _machine.WereScarceSince(machine) || _process.Used - process.Used > CoreTicks.FullShare * allowed;
     }
 
-    private static (long Busy, long Total) ReadMachine()
+    private static CoreTicks ReadMachine()
     {
         try
         {
-            var line = LinuxCalls.AreUsed ? File.ReadLines("/proc/stat").FirstOrDefault("") : "";
-            var ticks = line.Split(' ', StringSplitOptions.RemoveEmptyEntries).Skip(1).Take(TimesCount)
-                .Select(word => long.Parse(word, CultureInfo.InvariantCulture)).ToList();
-            return ticks is [_, _, _, var idle, var waiting, ..]
-                ? (ticks.Sum() - idle - waiting, ticks.Sum())
-                : default;
+            return CoreTicks.Parse(LinuxCalls.AreUsed ? File.ReadLines("/proc/stat").FirstOrDefault("") : "");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or FormatException)
         {
