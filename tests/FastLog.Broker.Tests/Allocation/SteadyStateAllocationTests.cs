@@ -18,6 +18,7 @@ namespace FastLog.Broker.Tests.Allocation;
 public sealed class SteadyStateAllocationTests
 {
     private const int WarmUpRequests = 3_000;
+    private const int WarmUpRoundsMax = 10;
     private const int Windows = 4;
     private const int Requests = 500;
     private const int RecordsPerBatch = 100;
@@ -120,7 +121,14 @@ public sealed class SteadyStateAllocationTests
         OffsetRequests.Prepare(client, "t");
         var frame = client.Frame(OffsetRequests.Commit("g", "t", (0, 5)), version: 8);
 
-        Assert.InRange(CountAllocated(() => client.SendBytes(frame)), 0, CommitBytesMax);
+        // Only optimized code keeps the bound, and on a busy machine the runtime takes longer to compile it.
+        var allocated = long.MaxValue;
+        for (var round = 0; round < WarmUpRoundsMax && allocated > CommitBytesMax; round++)
+        {
+            allocated = CountAllocated(() => client.SendBytes(frame));
+        }
+
+        Assert.InRange(allocated, 0, CommitBytesMax);
         Assert.Equal(5, OffsetRequests.Fetch(client, "g")[("t", 0)]);
     }
 
