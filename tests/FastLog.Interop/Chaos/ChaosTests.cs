@@ -26,13 +26,6 @@ public sealed class ChaosTests(ITestOutputHelper output)
         $"replica.lag.time.max.ms={Fault.SessionTimeoutMs}",
     ];
 
-    // Nothing restarts a node that gives up waiting for the others, whose recovery takes a minute on a busy machine.
-    private static readonly string[] LongRun =
-    [
-        .. BadDisk.Properties,
-        $"initial.broker.registration.timeout.ms={(int)ServerCluster.WaitTimeMax.TotalMilliseconds}",
-    ];
-
     private readonly ChaosOptions _options = ChaosOptions.OfEnvironment();
     private readonly FailoverFigures _lines = new(output);
     private readonly Dictionary<string, string> _impossibleFaults = [];
@@ -45,7 +38,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
     {
         var random = TestSeed.Begin(output);
         await using var cluster = await ServerCluster.StartLinkedAsync(
-            DrawLayouts(random), ["min.insync.replicas=2", .. _options.Time is null ? ShortTimes : LongRun]);
+            DrawLayouts(random), ["min.insync.replicas=2", .. _options.Time is null ? ShortTimes : BadDisk.Properties]);
         var watch = new LeakWatch(cluster.Node(1), _options.SparedTime);
         var drawn = new DrawnTopics(cluster, random, _options.Slowdown, _lines.Tell);
         for (var topic = 1; topic == 1 || TimeLeft > TimeSpan.Zero; topic++)
