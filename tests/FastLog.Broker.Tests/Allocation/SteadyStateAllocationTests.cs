@@ -1,3 +1,4 @@
+using System.Runtime;
 using FastLog.Broker.Tests.Authorization;
 using FastLog.Broker.Tests.Groups;
 using FastLog.Broker.Tests.Harness;
@@ -18,7 +19,6 @@ namespace FastLog.Broker.Tests.Allocation;
 public sealed class SteadyStateAllocationTests
 {
     private const int WarmUpRequests = 3_000;
-    private const int WarmUpRoundsMax = 10;
     private const int Windows = 4;
     private const int Requests = 500;
     private const int RecordsPerBatch = 100;
@@ -120,15 +120,9 @@ public sealed class SteadyStateAllocationTests
         using var client = broker.Connect();
         OffsetRequests.Prepare(client, "t");
         var frame = client.Frame(OffsetRequests.Commit("g", "t", (0, 5)), version: 8);
+        RepeatUntilCompiled(() => client.SendBytes(frame));
 
-        // Only optimized code keeps the bound, and on a busy machine the runtime takes longer to compile it.
-        var allocated = long.MaxValue;
-        for (var round = 0; round < WarmUpRoundsMax && allocated > CommitBytesMax; round++)
-        {
-            allocated = CountAllocated(() => client.SendBytes(frame));
-        }
-
-        Assert.InRange(allocated, 0, CommitBytesMax);
+        Assert.InRange(CountAllocated(() => client.SendBytes(frame)), 0, CommitBytesMax);
         Assert.Equal(5, OffsetRequests.Fetch(client, "g")[("t", 0)]);
     }
 
@@ -163,6 +157,21 @@ public sealed class SteadyStateAllocationTests
 
         Assert.All(client.Send(request, 3).Results, result => Assert.Equal(ErrorCode.None, result.ErrorCode));
         return broker;
+    }
+
+    // Code allocates more until it is optimized, and on a busy machine the runtime takes longer to compile it.
+    private static void RepeatUntilCompiled(Action request)
+    {
+        const int RoundsMax = 5;
+        var compiledCount = -1L;
+        for (var round = 0; round < RoundsMax && compiledCount != JitInfo.GetCompiledMethodCount(); round++)
+        {
+            compiledCount = JitInfo.GetCompiledMethodCount();
+            for (var i = 0; i < WarmUpRequests; i++)
+            {
+                request();
+            }
+        }
     }
 
     private static long CountAllocated(Action request)

@@ -151,6 +151,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
         {
             foreach (var fault in faults)
             {
+                await Task.WhenAll(drawn.Current.Select(topic => topic.SeparateLossesAsync()));
                 _lines.Tell(await RunAsync(fault, cluster, load, random, spared));
                 await load.CheckWritersAsync();
             }

@@ -1,5 +1,7 @@
 using System.Globalization;
+using FastLog.Client;
 using FastLog.Interop.Cluster;
+using FastLog.Interop.Wire;
 
 namespace FastLog.Interop.Chaos;
 
@@ -65,6 +67,23 @@ internal sealed class DrawnTopic(ServerCluster cluster, string name, TopicPlan p
         await cluster.Admin.DeleteTopicAsync(name);
     }
 
+    /// <summary>With acks=1, waits until each partition has committed a new record. The judge needs one between two
+    /// faults, or it takes the losses of two leaders for one that lasted too long.</summary>
+    public async Task SeparateLossesAsync()
+    {
+        if (plan is not { Acks: Acks.Leader, ReplicasCount: > 1 })
+        {
+            return;
+        }
+
+        await UntilWrittenAsync();
+        for (var partition = 0; partition < Partitions; partition++)
+        {
+            var offset = LastAcknowledgedOffset(partition);
+            await cluster.UntilAsync($"{name}-{partition} serves {offset}", () => ServesAsync(partition, offset));
+        }
+    }
+
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _load.DisposeAsync();
 
@@ -73,12 +92,27 @@ internal sealed class DrawnTopic(ServerCluster cluster, string name, TopicPlan p
 
     private Task<TimeSpan> UntilWrittenAsync() => _load.BeginOutage().Over.WaitAsync(ServerCluster.WaitTimeMax);
 
+    private long LastAcknowledgedOffset(int partition) => _load.History.Events
+        .Where(told => told.Kind == HistoryKind.Acknowledged && told.Partition == partition)
+        .MaxBy(told => told.Number).Offset;
+
+    private async Task<bool> ServesAsync(int partition, long offset)
+    {
+        try
+        {
+            await using var client = await (await cluster.ServingLeaderAsync(name, partition)).OpenAsync();
+            return await client.EndOffsetAsync(name, partition) > offset;
+        }
+        catch (Exception e) when (e is NotLeaderException or IOException)
+        {
+            return false;
+        }
+    }
+
     private async Task ReadAsync(int partition)
     {
         // With acks=1, consumers get the last records a moment after they were acknowledged.
-        var lastOffset = _load.History.Events
-            .Where(told => told.Kind == HistoryKind.Acknowledged && told.Partition == partition)
-            .MaxBy(told => told.Number).Offset;
+        var lastOffset = LastAcknowledgedOffset(partition);
         await _load.TellServedAsync(partition, async client =>
         {
             await cluster.UntilAsync(

@@ -42,25 +42,12 @@ internal sealed class Promise(TopicPlan plan)
         var acknowledged = history.Where(told => told.Kind == HistoryKind.Acknowledged);
         foreach (var ofPartition in acknowledged.GroupBy(told => told.Partition))
         {
-            HashSet<long> lostOffsets = [];
-            var lostSinceMs = 0L;
-            foreach (var told in ofPartition.OrderBy(told => told.Number))
+            long? lostSinceMs = null;
+            foreach (var told in ofPartition)
             {
-                // The promise holds for each failed leader. An offset that is given again shows the next leader.
-                var isStored = stored.Contains((told.Partition, told.Offset, told.Value));
-                if (isStored || lostOffsets.Contains(told.Offset))
-                {
-                    lostOffsets.Clear();
-                }
-
-                if (isStored)
-                {
-                    continue;
-                }
-
-                lostSinceMs = lostOffsets.Count == 0 ? told.AtMs : lostSinceMs;
-                lostOffsets.Add(told.Offset);
-                if (IsLoneAck(Math.Abs(told.AtMs - lostSinceMs)) || IsGoneWithDisk(told))
+                lostSinceMs = stored.Contains((told.Partition, told.Offset, told.Value)) ? null
+                    : lostSinceMs ?? told.AtMs;
+                if (lostSinceMs is { } sinceMs && (IsLoneAck(told.AtMs - sinceMs) || IsGoneWithDisk(told)))
                 {
                     excused.Add(told);
                 }

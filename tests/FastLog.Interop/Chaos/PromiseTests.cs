@@ -35,24 +35,6 @@ public sealed class PromiseTests
         Assert.Equal(excused, Excused(promise));
     }
 
-    // The second and third answer are told in reverse, as the writer's threads may do.
-    [Theory]
-    [InlineData(0, "a:0 a:1 a:2")]
-    [InlineData(1, "a:0")]
-    public void Only_another_leader_gets_a_moment_of_its_own(long nextOffset, string excused)
-    {
-        var promise = new Promise(new(3, 1, Acks.Leader, IsSynced: true));
-        HistoryEvent[] lost =
-        [
-            new(HistoryKind.Acknowledged, "a", 0, 0, "a:0") { AtMs = 0 },
-            new(HistoryKind.Acknowledged, "a", 0, nextOffset + 1, "a:2") { AtMs = 3_000 },
-            new(HistoryKind.Acknowledged, "a", 0, nextOffset, "a:1") { AtMs = 3_001 },
-            new(HistoryKind.Acknowledged, "a", 0, nextOffset + 2, "a:3") { AtMs = 5_000 },
-        ];
-
-        Assert.Equal(excused, string.Join(' ', promise.FindExcused(lost).Select(told => told.Value).Order()));
-    }
-
     private static string Excused(Promise promise) =>
         string.Join(' ', promise.FindExcused(Told).Select(told => told.Offset).Order());
 }

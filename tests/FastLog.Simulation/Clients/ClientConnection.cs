@@ -37,6 +37,8 @@ internal sealed class ClientConnection
         return await answered.Task is { } frame ? Frames.ReadResponse<TResponse>(header, frame) : null;
     }
 
+    public void Close() => OnReceived(null);
+
     private void OnReceived(byte[]? frame)
     {
         if (frame is not null)

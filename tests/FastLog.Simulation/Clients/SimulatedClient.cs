@@ -59,6 +59,8 @@ internal abstract class SimulatedClient(SimulatedWorld world, BrokerCluster clus
         return response;
     }
 
+    protected void Disconnect(int brokerId) => _connections.GetValueOrDefault(brokerId)?.Close();
+
     protected bool IsConnectedTo(int brokerId) => _connections.GetValueOrDefault(brokerId) is { IsOpen: true };
 
     /// <summary>Asks any brokers until one of them knows who leads a partition, and knows it as well as those asked

@@ -225,7 +225,7 @@ public sealed class ReplacedLeaderTests
         s.Expect(s.AskEndOffset(1).Error == ErrorCode.NotLeaderOrFollower);
         s.Wait(DisconnectMs);
         s.Expect(s.AskGroupOffset(1).Error == ErrorCode.NotCoordinator);
-        s.Wait(DisconnectMs);
+        s.HangUp(1);
         s.Expect(s.TryAskForGroups(1) == (ErrorCode.CoordinatorNotAvailable, ErrorCode.NotCoordinator));
         s.Expect(s.TryAskEpochEnd(1) == ErrorCode.NotLeaderOrFollower);
         s.Wait(DisconnectMs);

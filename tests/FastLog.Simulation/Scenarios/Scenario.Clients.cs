@@ -19,6 +19,9 @@ internal sealed partial class Scenario
     /// whenever time passes.</summary>
     public void StartClients() => Cluster.StartClients();
 
+    /// <summary>Closes the script's connection to a broker, so that its next request gets a new one.</summary>
+    public void HangUp(int brokerId) => _client.HangUp(brokerId);
+
     /// <summary>Sends a request to a broker, and waits for the response.</summary>
     public TResponse Ask<TResponse>(int brokerId, IRequest<TResponse> request)
         where TResponse : class, IResponse, new()

@@ -18,5 +18,7 @@ internal sealed class ScriptedClient(SimulatedWorld world, BrokerCluster cluster
         return answered.Task;
     }
 
+    public void HangUp(int brokerId) => Disconnect(brokerId);
+
     protected override Task RunAsync() => Task.CompletedTask;
 }
