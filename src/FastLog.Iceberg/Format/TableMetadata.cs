@@ -1,0 +1,144 @@
+using System.Text;
+using System.Text.Json.Nodes;
+
+namespace FastLog.Iceberg.Format;
+
+/// <summary>
+/// One version of a table. Tags, other branches, sort orders and statistics are not read. That loses nothing: a REST
+/// catalog is sent only a <see cref="TableChange"/>, and no other engine writes to the built-in catalog.
+/// </summary>
+internal sealed record TableMetadata
+{
+    public const int FormatVersion = 2;
+    public const string MainBranch = "main";
+
+    private const long NoSnapshot = -1;
+
+    public required Guid Uuid { get; init; }
+
+    /// <summary>The URI of the table's folder, without a slash at its end.</summary>
+    public required string Location { get; init; }
+
+    public long LastSequenceNumber { get; init; }
+
+    public required long LastUpdatedMs { get; init; }
+
+    public required int LastColumnId { get; init; }
+
+    public required IReadOnlyList<TableSchema> Schemas { get; init; }
+
+    /// <summary>The current one of <see cref="Schemas"/>.</summary>
+    public required TableSchema Schema { get; init; }
+
+    /// <summary>
+    /// The spec that the table was created with, even if a user has made another the default. So a data file's
+    /// partition cannot change its meaning before the file is committed.
+    /// </summary>
+    public required TimePartitioning Partitioning { get; init; }
+
+    public required IReadOnlyDictionary<string, string> Properties { get; init; }
+
+    public IReadOnlyList<Snapshot> Snapshots { get; init; } = [];
+
+    public long? CurrentSnapshotId { get; init; }
+
+    /// <summary>The files of the versions just before this one, oldest first.</summary>
+    public IReadOnlyList<(long TimestampMs, string Path)> MetadataLog { get; init; } = [];
+
+    /// <summary>The file that holds this version. The catalog sets it; it is no part of the JSON.</summary>
+    public string? MetadataLocation { get; init; }
+
+    public Snapshot? CurrentSnapshot => CurrentSnapshotId is { } id ? FindSnapshot(id) : null;
+
+    /// <summary>The current snapshot, its parent and so on, as far as they have not expired.</summary>
+    public IEnumerable<Snapshot> Ancestry
+    {
+        get
+        {
+            var unvisited = Snapshots.ToDictionary(snapshot => snapshot.Id);
+            var next = CurrentSnapshotId;
+            while (next is { } id && unvisited.Remove(id, out var ancestor))
+            {
+                yield return ancestor;
+                next = ancestor.ParentId;
+            }
+        }
+    }
+
+    public static TableMetadata Parse(ReadOnlySpan<byte> utf8) => FromJson(JsonMembers.Parse(utf8));
+
+    public static TableMetadata FromJson(JsonNode json)
+    {
+        var version = json.Required<int>("format-version");
+        if (version != FormatVersion)
+        {
+            throw new InvalidDataException(
+                $"The table has format version {version}, and FastLog writes only version {FormatVersion}.");
+        }
+
+        var schemas = Array.ConvertAll(json.Items("schemas"), TableSchema.FromJson);
+        var snapshots = Array.ConvertAll(json.Items("snapshots"), Snapshot.FromJson);
+        var specs = Array.ConvertAll(json.Items("partition-specs"), TimePartitioning.FromJson);
+        return new TableMetadata
+        {
+            Uuid = Guid.TryParse(json.Required<string>("table-uuid"), out var uuid)
+                ? uuid
+                : throw JsonMembers.Invalid("table-uuid"),
+            Location = json.Required<string>("location").TrimEnd('/'),
+            LastSequenceNumber = json.Required<long>("last-sequence-number"),
+            LastUpdatedMs = json.Required<long>("last-updated-ms"),
+            LastColumnId = json.Required<int>("last-column-id"),
+            Schemas = schemas,
+            Schema = Array.Find(schemas, schema => schema.Id == json.Required<int>("current-schema-id"))
+                ?? throw JsonMembers.Invalid("current-schema-id"),
+            Partitioning = Array.Find(specs, spec => spec is { SpecId: 0 })
+                ?? throw new InvalidDataException("The table has no partition spec 0 by day or by hour."),
+            Properties = json.Texts("properties"),
+            Snapshots = snapshots,
+            CurrentSnapshotId = ReadCurrentSnapshotId(json, snapshots),
+            MetadataLog = Array.ConvertAll(
+                json.Items("metadata-log"),
+                entry => (entry.Required<long>("timestamp-ms"), entry.Required<string>("metadata-file"))),
+        };
+    }
+
+    public Snapshot? FindSnapshot(long id) => Snapshots.LastOrDefault(snapshot => snapshot.Id == id);
+
+    public byte[] ToBytes() => Encoding.UTF8.GetBytes(ToJson().ToJsonString());
+
+    public JsonObject ToJson() => new()
+    {
+        ["format-version"] = FormatVersion,
+        ["table-uuid"] = Uuid.ToString(),
+        ["location"] = Location,
+        ["last-sequence-number"] = LastSequenceNumber,
+        ["last-updated-ms"] = LastUpdatedMs,
+        ["last-column-id"] = LastColumnId,
+        ["current-schema-id"] = Schema.Id,
+        ["schemas"] = Schemas.ToJsonArray(schema => schema.ToJson()),
+        ["default-spec-id"] = Partitioning.SpecId,
+        ["partition-specs"] = new JsonArray(Partitioning.ToJson()),
+        ["last-partition-id"] = Partitioning.FieldId,
+        ["default-sort-order-id"] = 0,
+        ["sort-orders"] = new JsonArray(new JsonObject { ["order-id"] = 0, ["fields"] = new JsonArray() }),
+        ["properties"] = Properties.ToJsonObject(),
+        ["current-snapshot-id"] = CurrentSnapshotId ?? NoSnapshot,
+        ["refs"] = CurrentSnapshotId is { } id
+            ? new JsonObject { [MainBranch] = new JsonObject { ["snapshot-id"] = id, ["type"] = "branch" } }
+            : new JsonObject(),
+        ["snapshots"] = Snapshots.ToJsonArray(snapshot => snapshot.ToJson()),
+        ["snapshot-log"] = Ancestry.Reverse().ToJsonArray(
+            snapshot => new JsonObject { ["timestamp-ms"] = snapshot.TimestampMs, ["snapshot-id"] = snapshot.Id }),
+        ["metadata-log"] = MetadataLog.ToJsonArray(
+            entry => new JsonObject { ["timestamp-ms"] = entry.TimestampMs, ["metadata-file"] = entry.Path }),
+    };
+
+    // If a missing snapshot were taken for an empty table, the next commit would drop every row.
+    private static long? ReadCurrentSnapshotId(JsonNode json, Snapshot[] snapshots) =>
+        json.Optional<long>("current-snapshot-id") switch
+        {
+            null or NoSnapshot => null,
+            var id when Array.Exists(snapshots, snapshot => snapshot.Id == id) => id,
+            _ => throw JsonMembers.Invalid("current-snapshot-id"),
+        };
+}

@@ -1,0 +1,55 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace FastLog.Iceberg.Format;
+
+/// <summary>
+/// The names of a table's files. They look like those of other engines, but each has a UUID of version 7 that begins
+/// with the time and ends like the table's own UUID. So a name alone shows how old a file is, and whether FastLog
+/// wrote it for this table rather than for another one in the same folder.
+/// </summary>
+internal static partial class TablePaths
+{
+    private const int TimeDigits = 12;
+    private const int TableDigits = 8;
+
+    public static string NewDataFile(TableMetadata table, int partition, DateTimeOffset now) =>
+        $"{table.Location}/data/{table.Partitioning.Transform}{partition}-{NewId(table, now)}.parquet";
+
+    public static string NewManifest(TableMetadata table, TableSchema schema, DateTimeOffset now) =>
+        $"{table.Location}/metadata/{NewId(table, now)}-m{schema.Id}.avro";
+
+    public static string NewManifestList(TableMetadata table, long snapshotId, DateTimeOffset now) =>
+        $"{table.Location}/metadata/snap-{snapshotId}-1-{NewId(table, now)}.avro";
+
+    public static string NewMetadataFile(TableMetadata table, long version, DateTimeOffset now) =>
+        $"{table.Location}/metadata/{version:D5}-{NewId(table, now)}.metadata.json";
+
+    /// <summary>The UUID in a name that FastLog made for this table; null for any other file.</summary>
+    public static Guid? OwnId(TableMetadata table, string path) =>
+        IdOf(path) is { } id && EndOf(id) == EndOf(table.Uuid) ? id : null;
+
+    /// <summary>The schema of a manifest that FastLog wrote for this table; null for any other file.</summary>
+    public static TableSchema? SchemaOf(TableMetadata table, string manifest) => OwnId(table, manifest) is null
+        ? null
+        : table.Schemas.LastOrDefault(schema => manifest.EndsWith($"-m{schema.Id}.avro", StringComparison.Ordinal));
+
+    public static DateTimeOffset? CreatedAt(string path) => IdOf(path) is { } id
+        ? DateTimeOffset.FromUnixTimeMilliseconds(
+            long.Parse($"{id:N}".AsSpan(0, TimeDigits), NumberStyles.HexNumber, CultureInfo.InvariantCulture))
+        : null;
+
+    private static string NewId(TableMetadata table, DateTimeOffset now) =>
+        $"{Guid.CreateVersion7(now).ToString()[..^TableDigits]}{EndOf(table.Uuid)}";
+
+    private static string EndOf(Guid id) => id.ToString()[^TableDigits..];
+
+    private static Guid? IdOf(string path) =>
+        NameWithId().Match(path) is { Success: true } name ? Guid.Parse(name.Groups["id"].ValueSpan) : null;
+
+    [GeneratedRegex(
+        @"/(data|metadata)/[^/]*(?<id>[0-9][0-9a-f]{7}-[0-9a-f]{4}-7[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12})"
+        + @"(\.parquet|(-m[0-9]+)?\.avro|\.metadata\.json)$",
+        RegexOptions.ExplicitCapture)]
+    private static partial Regex NameWithId();
+}
