@@ -15,7 +15,7 @@
 #   ./runbench.sh --versus --publish NAME ...        warms each side until its code is compiled, runs for 60 s, and
 #                                                    keeps a report in perf-reports/versus-NAME; versus.svg shows all
 #   ./runbench.sh --tiered [--scenario NAME] ...     tiered storage against MinIO; prints a table and keeps no report
-#   ./runbench.sh --effects [--scenario NAME] ...    the same for more cores, a reader of old data, scrubbing and mirrors
+#   ./runbench.sh --effects [--scenario NAME] ...    the same for more cores, old reads, scrubbing, mirrors and tables
 #
 # These print a table, and have a --help of their own:
 #

@@ -2,6 +2,7 @@ using System.CommandLine;
 using FastLog.LoadGen.Effects;
 using FastLog.LoadGen.Suite;
 using FastLog.LoadGen.Suite.Reports;
+using FastLog.LoadGen.Tables;
 using FastLog.LoadGen.Tiered;
 
 namespace FastLog.LoadGen;
@@ -41,13 +42,16 @@ internal static class FiguresCommands
 
     /// <summary>What one circumstance does to a load; <c>./runbench.sh --effects</c> calls this.</summary>
     public static Command Effects() => Complete(
-        new("effects", "Measure what more cores, old reads, scrubbing and mirroring do.") { MemoryDirectory },
+        new("effects", "Measure what more cores, old reads, scrubbing, mirroring and tables do.") { MemoryDirectory },
         (options, parsed) => options with { MemoryFolder = Path.GetFullPath(parsed.GetRequiredValue(MemoryDirectory)) },
         ("cores", "throughput on one core and on more, with the log on a tmpfs", CoresRow.RunAsync),
         ("old-reads", "the latency of new records while old ones are read from the disk", TailRows.BesideDiskAsync),
         ("scrub", "throughput with and without scrubbing", ScrubRow.RunAsync),
         ("mirror", "a mirror catches up, beside a new follower and from far away", MirrorRows.CatchUpAsync),
-        ("mirror-idle", "the processor time for 10,000 mirrored partitions without traffic", MirrorRows.IdleAsync));
+        ("mirror-idle", "the processor time for 10,000 mirrored partitions without traffic", MirrorRows.IdleAsync),
+        ("table", "MB per CPU second and memory of the writer of an Iceberg table", IcebergRows.FewPartitionsAsync),
+        ("table-memory", "the same with 1,000 partitions", IcebergRows.ManyPartitionsAsync),
+        ("table-latency", "the latency of producers while their broker writes a table", IcebergRows.LatencyAsync));
 
     /// <summary>What tiered storage costs; <c>./runbench.sh --tiered</c> calls this.</summary>
     public static Command Tiered() => Complete(
