@@ -131,6 +131,25 @@ from_conda() {
   return 1
 }
 
+# from_pip NAME REQUIREMENT...: installs into artifacts/NAME, for the Python that has Confluent's serializers.
+from_pip() {
+  local folder=artifacts/$1 python=${FASTLOG_TEST_PYTHON:-artifacts/python/bin/python}
+  [ -d "$folder" ] && return
+  has "$python" || return
+  echo "Installing with pip into $folder: ${*:2}"
+  rm -rf "$folder.partial"
+  PIP_ROOT_USER_ACTION=ignore "$python" -m pip install -q --disable-pip-version-check --no-compile --no-warn-conflicts \
+    --only-binary :all: --target "$folder.partial" "${@:2}" </dev/null && mv "$folder.partial" "$folder"
+}
+
+install_table_readers() {
+  [ -n "${FASTLOG_TEST_WEED:-}" ] || from_conda weed seaweedfs=4.18 ||
+    echo "Iceberg tables are not tested against SeaweedFS: it needs micromamba, or weed's path in FASTLOG_TEST_WEED."
+  from_pip pyiceberg pyiceberg==0.12.0 pyarrow==26.0.1 || echo "PyIceberg stays missing, and its tests are skipped."
+  [ "${FASTLOG_TEST_CLICKHOUSE:-}" != 1 ] || from_pip clickhouse chdb==4.4.0 chdb-core==26.9.0 pyarrow==26.0.1 ||
+    echo "ClickHouse stays missing, and its tests are skipped."
+}
+
 install_node() {
   has_node && return
   if from_conda node nodejs=22; then
@@ -166,6 +185,7 @@ install_programs() {
   # Debian has no S3 server.
   [ -n "${FASTLOG_TEST_MINIO:-}" ] || from_conda minio minio-server ||
     echo "Tiered storage is not tested against S3: it needs micromamba, or the path of minio in FASTLOG_TEST_MINIO."
+  install_table_readers
   unpack prometheus prometheus promtool
   unpack krb5-kdc krb5kdc kdb5_util
   unpack krb5-admin-server kadmin.local

@@ -1,0 +1,56 @@
+namespace FastLog.Interop.Iceberg;
+
+/// <summary>
+/// An engine returns exactly the records that librdkafka reads with read_committed: with nested types in every format,
+/// after schema changes, aborted transactions and kills, and with filters that use the bounds.
+/// </summary>
+public abstract class EngineTests(string engine)
+{
+    private const int KillsCount = 20;
+
+    private readonly LakeScripts _scripts = new(engine);
+
+    static EngineTests() => Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
+
+    [Fact]
+    public async Task Reads_every_record_once_through_the_catalog_of_SeaweedFS()
+    {
+        await using var seaweed = await SeaweedServer.StartAsync();
+        await using var run = new TableRun(_scripts, seaweed.CatalogUrl);
+        await run.StartAsync("iceberg.writer.enable=false");
+        run.StartWorker([$"iceberg.catalog.url={seaweed.CatalogUrl}", .. seaweed.Settings]);
+
+        await EvolveAndKillAsync(run, _ => run.KillAndRestartWorkerAsync());
+
+        await run.CheckAsync(seaweed.EngineProperties);
+    }
+
+    [Fact]
+    public async Task Reads_every_record_once_through_our_catalog_with_two_writers()
+    {
+        await using var seaweed = await SeaweedServer.StartAsync();
+        await using var run = new TableRun(_scripts);
+        string[] settings = [$"iceberg.warehouse.url=s3://{SeaweedServer.Bucket}/tables", .. seaweed.Settings];
+        await run.StartAsync(settings);
+        run.StartWorker(settings);
+
+        await EvolveAndKillAsync(
+            run, kill => kill % 4 == 0 ? run.KillAndRestartBrokerAsync() : run.KillAndRestartWorkerAsync());
+
+        await run.CheckAsync(seaweed.EngineProperties);
+    }
+
+    private static async Task EvolveAndKillAsync(TableRun run, Func<int, Task> killAsync)
+    {
+        await run.CatchUpAsync();
+        for (var kill = 1; kill <= KillsCount; kill++)
+        {
+            await run.ProduceUntilCommitAsync(kill switch { < 6 => [1], < 12 => [2, 1], _ => [2, 3, 2, 1] });
+            await killAsync(kill);
+        }
+    }
+}
+
+public sealed class PyIcebergTests() : EngineTests("PyIceberg");
+
+public sealed class ClickHouseTests() : EngineTests("ClickHouse");

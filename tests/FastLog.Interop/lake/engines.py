@@ -1,0 +1,93 @@
+"""The engines that read the tables. Each imports its library itself, because only one may be installed."""
+import base64
+import datetime
+import functools
+
+NAMESPACE = "fastlog"
+
+
+def comparable(value, adapt=lambda value: value):
+    """Makes an absent field equal to null, NaN equal to itself, and maps (lists of pairs) equal in any order."""
+    match value:
+        case dict():
+            fields = {name: comparable(field, adapt) for name, field in value.items()}
+            value = {name: field for name, field in fields.items() if field is not None}
+        case list([tuple(), *_]):
+            value = sorted((adapt(key), comparable(item, adapt)) for key, item in value)
+        case list():
+            value = [comparable(item, adapt) for item in value]
+    return adapt(value) if value == value else "NaN"
+
+
+class PyIceberg:
+    comparable = staticmethod(comparable)
+
+    def __init__(self, properties):
+        from pyiceberg.catalog.rest import RestCatalog
+
+        self.catalog = RestCatalog("lake", **properties)
+        self.table = functools.cache(lambda name: self.catalog.load_table((NAMESPACE, name)))
+
+    def tables(self):
+        return {name for _, name in self.catalog.list_tables(NAMESPACE)}
+
+    def rows(self, table):
+        return self.table(table).scan().to_arrow().to_pylist()
+
+    def places(self, table, column, values):
+        from pyiceberg.expressions import EqualTo, Or
+
+        wanted = Or(*(EqualTo(column, value) for value in values))
+        return self.table(table).scan(wanted, ("kafka_partition", "kafka_offset")).to_arrow().to_pylist()
+
+    def files_read(self, table, condition):
+        return len(self.table(table).scan(condition).plan_files())
+
+
+class ClickHouse:
+    def __init__(self, properties):
+        from chdb.session import Session
+
+        arguments = [properties["uri"]]
+        settings = "catalog_type = 'rest', warehouse = 'warehouse', vended_credentials = false"
+        if "s3.endpoint" in properties:
+            arguments += [properties["s3.access-key-id"], properties["s3.secret-access-key"]]
+            settings += f", storage_endpoint = '{properties['s3.endpoint']}'"
+        if "auth" in properties:
+            login = "{username}:{password}".format_map(properties["auth"]["basic"])
+            settings += f", auth_header = 'Authorization: Basic {base64.b64encode(login.encode()).decode()}'"
+        self.session = Session()
+        self.session.query(f"""
+            SET allow_experimental_database_iceberg = 1, output_format_arrow_string_as_string = 0;
+            CREATE DATABASE lake ENGINE = DataLakeCatalog({", ".join(map(repr, arguments))}) SETTINGS {settings}""")
+
+    @staticmethod
+    def comparable(row):
+        """ClickHouse has one type for text and bytes, and returns a null struct, list or map as an empty one."""
+        return comparable(row, lambda one: one.encode() if isinstance(one, str) else None if one in ([], {}) else one)
+
+    def tables(self):
+        return {row["name"].decode().removeprefix(f"{NAMESPACE}.") for row in self.query("SHOW TABLES FROM lake")}
+
+    def rows(self, table, columns="*", condition="true"):
+        return self.query(f"SELECT {columns} FROM lake.`{NAMESPACE}.{table}` WHERE {condition}")
+
+    def places(self, table, column, values):
+        def literal(value):
+            return f"'{value.timestamp():.3f}'" if isinstance(value, datetime.datetime) else f"'{value}'"
+
+        condition = " OR ".join(f"{column} = {literal(value)}" for value in values)
+        return self.rows(table, "kafka_partition, kafka_offset", condition)
+
+    def files_read(self, table, condition):
+        def opened():
+            return self.query("SELECT sum(value) AS n FROM system.events WHERE event = 'EngineFileLikeReadFiles'")[0]["n"]
+
+        before = opened()
+        self.rows(table, condition=condition)
+        return opened() - before
+
+    def query(self, sql):
+        import pyarrow
+
+        return pyarrow.ipc.open_file(self.session.query(sql, "Arrow").bytes()).read_all().to_pylist()
