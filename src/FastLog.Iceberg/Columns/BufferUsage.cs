@@ -1,0 +1,12 @@
+namespace FastLog.Iceberg.Columns;
+
+/// <summary>Running totals over all columns of a buffer.</summary>
+internal sealed class BufferUsage
+{
+    public long SizeBytes { get; set; }
+
+    public long CapacityBytes { get; set; }
+
+    /// <summary>The size of the open row's lists and maps.</summary>
+    public long RepeatedBytes { get; set; }
+}
