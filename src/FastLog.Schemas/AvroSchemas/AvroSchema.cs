@@ -35,6 +35,8 @@ internal sealed class AvroSchema : ParsedSchema
         }
     }
 
+    public AvroType Root => _type;
+
     public override string? Name => _type.ShortName is null ? null : _type.Name;
 
     public override string Canonical { get; }

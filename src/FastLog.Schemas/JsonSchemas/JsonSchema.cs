@@ -26,6 +26,8 @@ internal sealed class JsonSchema : ParsedSchema
         }
     }
 
+    public Subschema Root => _root;
+
     public override string? Name { get; }
 
     public override string Canonical { get; }

@@ -74,6 +74,9 @@ internal sealed record ProtoField(string Name, int Number, FieldType Kind, Proto
     /// <summary>Whether zero counts as no value, and is not written.</summary>
     public bool OmitsZero { get; init; }
 
+    /// <summary>Whether readers cannot distinguish zero from no value, in proto3 or by an edition's feature.</summary>
+    public bool HasImplicitPresence { get; init; }
+
     /// <summary>Whether readers drop a number that its enum does not name.</summary>
     public bool IsClosed { get; init; }
 

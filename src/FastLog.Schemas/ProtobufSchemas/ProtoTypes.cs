@@ -148,6 +148,9 @@ internal sealed class ProtoTypes
         var isDelimited = encoding == FeatureSet.MessageEncoding.Delimited
             && type is ProtoMessage { IsMapEntry: false }
             && _types.GetValueOrDefault(scope) is not ProtoMessage { IsMapEntry: true };
+        var presence = field.Options?.Features is { } features && features.ShouldSerializefield_presence()
+            ? features.field_presence
+            : file.Options?.Features?.field_presence;
         return new(field.Name, field.Number, isDelimited ? FieldType.TypeGroup : field.type, type)
         {
             Label = label,
@@ -156,6 +159,8 @@ internal sealed class ProtoTypes
             IsSourceOnly = field.Options?.Retention == FieldOptions.OptionRetention.RetentionSource,
             IsPacked = field.Options is { } options && options.ShouldSerializePacked() ? options.Packed : !isProto2,
             OmitsZero = file.Syntax == "proto3" && label is null && oneof is null && type is not ProtoMessage,
+            HasImplicitPresence = (file.Syntax == "proto3" || presence == FeatureSet.FieldPresence.Implicit)
+                && label is null && oneof is null && type is not ProtoMessage && string.IsNullOrEmpty(field.Extendee),
         };
     }
 }

@@ -32,6 +32,9 @@ internal sealed class ProtobufSchema : ParsedSchema
     public override bool HasField(string name) =>
         _file.Messages.Exists(message => message.Named.GetValueOrDefault(name)?.Name == name);
 
+    /// <summary>Java's serializer does not count the entries of maps, the others do.</summary>
+    public ProtoMessage? FindMessage(int[] indexes) => At(indexes, countsMaps: true) ?? At(indexes, countsMaps: false);
+
     private protected override SchemaFingerprint TakeFingerprint() => _compiled.Value.Fingerprint;
 
     private protected override string? FormatAs(string? format) =>
@@ -49,9 +52,7 @@ internal sealed class ProtobufSchema : ParsedSchema
     private string Decode(ReadOnlyMemory<byte> body, ProtoTypes? unpacked)
     {
         var (indexes, bytes) = WireFormat.SplitMessageIndexes(body);
-
-        // Java's serializer does not count the entries of maps, the others do.
-        var message = At(indexes, countsMaps: true) ?? At(indexes, countsMaps: false)
+        var message = FindMessage(indexes)
             ?? throw new SchemaException($"the schema has no message at the indexes {string.Join(", ", indexes)}");
         return new ProtobufDecoder(body.Length, types: unpacked).Decode(message, bytes);
     }
