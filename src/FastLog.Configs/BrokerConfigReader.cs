@@ -165,6 +165,7 @@ internal sealed partial class BrokerConfigReader
                 Int("share.coordinator.state.topic.prune.interval.ms")),
             Quotas = Quotas(listeners),
             Tiering = Tiering(),
+            Iceberg = Iceberg(),
             Balance = new BalanceConfig(
                 Flag("auto.balance.enable"),
                 Long("auto.balance.interval.ms"),

@@ -45,6 +45,7 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
         (RequestKey, RequestDivisor),
         ("log.cleaner.dedupe.buffer.size", 16),
         (TieringConfig.CacheKey, 16),
+        (IcebergConfig.BufferKey, 16),
         ("fetch.max.bytes", 32),
         ("replica.fetch.response.max.bytes", 64),
         ("mirror.fetch.max.bytes", 256),

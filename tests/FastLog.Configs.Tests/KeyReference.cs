@@ -27,6 +27,7 @@ internal static class KeyReference
         ("Balancing", BalanceKeys.All),
         ("Racks", RackKeys.OfBrokers),
         ("Tiered storage", TieringKeys.All),
+        ("Iceberg tables", IcebergKeys.All),
         ("Consumer groups", GroupKeys.All),
         ("Share groups", ShareGroupKeys.All),
         ("Streams groups", StreamsGroupKeys.All),

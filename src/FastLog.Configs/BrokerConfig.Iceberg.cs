@@ -1,0 +1,8 @@
+namespace FastLog.Configs;
+
+/// <content>Iceberg tables.</content>
+public sealed partial record BrokerConfig
+{
+    /// <summary>The keys below <c>iceberg</c>.</summary>
+    internal IcebergConfig Iceberg { get; init; } = new();
+}
