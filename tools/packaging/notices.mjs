@@ -18,6 +18,9 @@ const originals = {
   "ZstdSharp.Port": "libzstd1",
 };
 
+// ParquetSharp's native library has other projects compiled in, and its package has none of their notices.
+const compiledIntoParquet = ["libbz2-1.0", "liblz4-1", "libxxhash0", "libzstd1", "zlib1g"];
+
 const artifacts = fileURLToPath(new URL("../../artifacts", import.meta.url));
 const read = (...path) => readFileSync(join(...path), "utf8").replace(/^\uFEFF/, "").replaceAll("\r", "").trim();
 const restored = JSON.parse(read(artifacts, "obj/FastLog.Server/project.assets.json"));
@@ -53,6 +56,27 @@ function readManifest({ name, folder }) {
   return { field, licence: field("license") ?? linkedLicences[name] ?? field("licenseUrl") };
 }
 
+function readDebianNotice(name, original) {
+  const notice = `/usr/share/doc/${original}/copyright`;
+  return existsSync(notice)
+    ? read(notice)
+    : fail(`${name} needs the notice of its original in ${notice}: apt install ${original}`);
+}
+
+function* textsOfParquet(mitTerms) {
+  const contains = "Its native library contains";
+  yield `${contains} Apache Arrow and Apache Thrift, developed at The Apache Software Foundation, under the Apache `
+    + "License 2.0. Arrow's LICENSE.txt and NOTICE.txt name the code of others within it: https://arrow.apache.org";
+  yield `${contains} Brotli (Copyright the Brotli Authors), mimalloc (Copyright Microsoft Corporation, Daan Leijen) `
+    + `and RapidJSON (Copyright THL A29 Limited and Milo Yip), under these terms:\n\n${mitTerms}`;
+  yield `${contains} Snappy (Copyright Google Inc.), double-conversion (Copyright the V8 project authors) and xsimd `
+    + "(Copyright QuantStack and its other authors), under these terms, with those holders for the University:\n\n"
+    + read("/usr/share/common-licenses/BSD");
+  for (const original of compiledIntoParquet) {
+    yield `${contains} what Debian has as ${original}:\n\n${readDebianNotice("ParquetSharp", original)}`;
+  }
+}
+
 function* textsOf({ name, folder }, mitTerms) {
   const { field, licence } = readManifest({ name, folder });
   const files = readdirSync(folder).filter((file) => /^(licen[cs]e|notice|third-?party-?notices)/i.test(file));
@@ -69,10 +93,12 @@ function* textsOf({ name, folder }, mitTerms) {
 
   yield* files.sort().map((file) => read(folder, file));
   if (name in originals) {
-    const notice = `/usr/share/doc/${originals[name]}/copyright`;
-    yield existsSync(notice)
-      ? `This is a translation of Debian's ${originals[name]}, whose notice is:\n\n${read(notice)}`
-      : fail(`${name} needs the notice of its original in ${notice}: apt install ${originals[name]}`);
+    const notice = readDebianNotice(name, originals[name]);
+    yield `This is a translation of Debian's ${originals[name]}, whose notice is:\n\n${notice}`;
+  }
+
+  if (name === "ParquetSharp") {
+    yield* textsOfParquet(mitTerms);
   }
 }
 
