@@ -564,3 +564,67 @@ tests:
               summary: "Partitions of mirror old have stopped copying."
               action: "'fastlog mirror describe' says what to do. The copy keeps its records."
               runbook: mirroring.md#when-a-partition-stops
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_table_failing{job="fastlog",instance="a",table="orders"}
+        values: 0x9 1x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogTableFailing
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: fastlog, table: orders }
+            exp_annotations:
+              summary: "Table orders is not being written."
+              action: "'fastlog table describe' shows the error. The records wait in the topic."
+              runbook: iceberg.md#when-a-table-stops
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_table_retention_warning{job="fastlog",instance="a",table="orders"}
+        values: 0x9 1x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogTableNearRetention
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, table: orders }
+            exp_annotations:
+              summary: "Retention is about to delete records that table orders lacks."
+              action: "Raise the topic's retention, or iceberg.writer.cpus."
+              runbook: iceberg.md#when-a-table-stops
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_table_gaps{job="fastlog",instance="a",table="orders"}
+        values: 0x9 1x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogTableGap
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, table: orders }
+            exp_annotations:
+              summary: "Table orders has missed records that its topic no longer has."
+              action: "'fastlog table describe' names the offsets."
+              runbook: iceberg.md#when-a-table-stops
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_table_rejected_total{job="fastlog",instance="a",table="orders"}
+        values: 0x9 1x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogTableRejecting
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, table: orders }
+            exp_annotations:
+              summary: "Records do not fit table orders."
+              action: "Query the column 'reason' of its table of rejected records."
+              runbook: iceberg.md#when-a-table-stops

@@ -347,3 +347,41 @@ groups:
           summary: "Partitions of mirror {{ $labels.mirror }} have stopped copying."
           action: "'fastlog mirror describe' says what to do. The copy keeps its records."
           runbook: mirroring.md#when-a-partition-stops
+
+      - alert: FastLogTableFailing
+        expr: max by (job, table) (fastlog_table_failing) > 0
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Table {{ $labels.table }} is not being written."
+          action: "'fastlog table describe' shows the error. The records wait in the topic."
+          runbook: iceberg.md#when-a-table-stops
+
+      - alert: FastLogTableNearRetention
+        expr: max by (job, table) (fastlog_table_retention_warning) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Retention is about to delete records that table {{ $labels.table }} lacks."
+          action: "Raise the topic's retention, or iceberg.writer.cpus."
+          runbook: iceberg.md#when-a-table-stops
+
+      - alert: FastLogTableGap
+        expr: max by (job, table) (delta(fastlog_table_gaps[1h])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Table {{ $labels.table }} has missed records that its topic no longer has."
+          action: "'fastlog table describe' names the offsets."
+          runbook: iceberg.md#when-a-table-stops
+
+      - alert: FastLogTableRejecting
+        expr: sum by (job, table) (increase(fastlog_table_rejected_total[1h])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Records do not fit table {{ $labels.table }}."
+          action: "Query the column 'reason' of its table of rejected records."
+          runbook: iceberg.md#when-a-table-stops

@@ -52,14 +52,17 @@ public sealed class MonitoringTests
             .Select(target => Regex.Replace((string)target!["expr"]!, @"\$(instance|topic)", ".*"))
             .Select(query => query.Replace("$__rate_interval", "5m", StringComparison.Ordinal))
             .Select(query => query.Replace("$job", "fastlog", StringComparison.Ordinal)).ToList();
+        var lag = queries.Single(query => query.Contains("committed_offset", StringComparison.Ordinal));
+        await prometheus.WaitForAsync(lag, records => records == 600);
+
+        // After that check, because a table's writers are one more group.
+        await ShellAsync("$fastlog table create t --commit-interval 1s");
+
         // Only listeners with TLS have certificates.
         foreach (var query in queries.Concat(Find(Alerts, @"[ (]((?:fastlog|process)_(?!certificate_)\w+)")))
         {
             await prometheus.WaitForAsync($"count({query})", count => count > 0);
         }
-
-        var lag = queries.Single(query => query.Contains("committed_offset", StringComparison.Ordinal));
-        await prometheus.WaitForAsync(lag, records => records == 600);
 
         Task ShellAsync(string script) => ExternalProgram.SucceedAsync(
             "sh",
