@@ -3,12 +3,14 @@ using FastLog.Broker;
 using FastLog.Broker.Authorization;
 using FastLog.Cluster.Health;
 using FastLog.Configs;
+using FastLog.Hosting.Tables;
 using FastLog.Http;
 using FastLog.Metadata.Images;
 using FastLog.WebConsole;
 using FastLog.WebConsole.Health;
 using FastLog.WebConsole.Http;
 using FastLog.WebConsole.Views;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Hosting;
@@ -62,7 +64,8 @@ internal sealed class BackgroundConsole : IAsyncDisposable
     }
 
     /// <summary>Serves the broker's metrics, health and console, after a delay and in the background.</summary>
-    public void Start(BrokerServer server, BackgroundRegistry registry, NodeHostOptions options)
+    public void Start(
+        BrokerServer server, BackgroundRegistry registry, BackgroundTables tables, NodeHostOptions options)
     {
         if (_sockets is null)
         {
@@ -89,7 +92,7 @@ internal sealed class BackgroundConsole : IAsyncDisposable
             }
         }
 
-        _starting = StartLaterAsync(_sockets, server, node, options.HttpStartDelay);
+        _starting = StartLaterAsync(_sockets, server, node, tables, options.HttpStartDelay);
     }
 
     /// <summary>Ends it at once. To be called before the broker ends.</summary>
@@ -132,8 +135,13 @@ internal sealed class BackgroundConsole : IAsyncDisposable
         };
     });
 
+    // Made for each request, so that its code is loaded only when somebody asks.
+    private RequestDelegate? CatalogOf(BrokerServer server, BackgroundTables tables) => server.Registry is { } broker
+        ? http => new CatalogEndpoint(_config, broker, tables.FindCatalogAsync, _log).ServeAsync(http)
+        : null;
+
     private async Task<HttpConsole?> StartLaterAsync(
-        HttpSockets sockets, BrokerServer server, ConsoleNode node, TimeSpan delay)
+        HttpSockets sockets, BrokerServer server, ConsoleNode node, BackgroundTables tables, TimeSpan delay)
     {
 #pragma warning disable CA1031 // Whatever is wrong with the console, the broker serves on.
         try
@@ -142,7 +150,9 @@ internal sealed class BackgroundConsole : IAsyncDisposable
             var metrics = server.AttachMetrics();
             // Its end is not waited for: a sample may hang on a disk that does.
             _ = node.IsOff ? null : server.History?.RunAsync(_log, _stop.Token);
-            return await HttpConsole.StartAsync(sockets, metrics, _log, GuardOf(server), node, ProbesOf(metrics))
+            var catalog = CatalogOf(server, tables);
+            return await HttpConsole
+                .StartWithCatalogAsync(sockets, metrics, _log, catalog, GuardOf(server), node, ProbesOf(metrics))
                 .ConfigureAwait(false);
         }
         catch (OperationCanceledException)

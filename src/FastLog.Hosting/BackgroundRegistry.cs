@@ -10,7 +10,7 @@ namespace FastLog.Hosting;
 
 /// <summary>
 /// The schema registry beside a broker. Its addresses are bound before the broker starts. A broker without them loads
-/// none of its code, unless a topic that it leads asks for validation.
+/// none of its code, unless a topic that it leads asks for validation, or the cluster has tables.
 /// </summary>
 internal sealed class BackgroundRegistry(BrokerConfig config, NodeHostOptions options) : IAsyncDisposable
 {
@@ -56,6 +56,9 @@ internal sealed class BackgroundRegistry(BrokerConfig config, NodeHostOptions op
             }
         }
     }
+
+    /// <summary>Lets the broker itself read schemas, whether or not it has addresses for the registry.</summary>
+    public HttpMessageHandler ReadInProcess(BrokerServer server) => RegistryOf(server).ReadInProcess();
 
     /// <summary>Ends it at once. To be called before the broker ends.</summary>
     public async ValueTask DisposeAsync()

@@ -5,6 +5,7 @@ using FastLog.Configs;
 using FastLog.Hosting.Balancing;
 using FastLog.Hosting.Capacity;
 using FastLog.Hosting.Mirrors;
+using FastLog.Hosting.Tables;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Hosting;
@@ -22,6 +23,7 @@ public sealed class NodeHost : IAsyncDisposable
     private readonly BackgroundRegistry _registry;
     private readonly BackgroundBalancing _balancing;
     private readonly BackgroundMirrors _mirrors;
+    private readonly BackgroundTables _tables;
     private Task? _stopped;
 
     private NodeHost(
@@ -29,12 +31,14 @@ public sealed class NodeHost : IAsyncDisposable
         BrokerServer server,
         BackgroundConsole console,
         BackgroundRegistry registry,
+        BackgroundTables tables,
         NodeHostOptions options)
     {
         Config = config;
         Server = server;
         _console = console;
         _registry = registry;
+        _tables = tables;
         _balancing = new BackgroundBalancing(server.Node, options.Loggers, options.Time);
         _mirrors = new BackgroundMirrors(server, options.Loggers, options.Time);
     }
@@ -110,8 +114,9 @@ public sealed class NodeHost : IAsyncDisposable
                 .ConfigureAwait(false);
             server.Capacity?.ReadHost = new LinuxHost(KernelFiles.Real).Knowing(NodeSample.PathsOf(server.Node)).Read;
             registry.Start(server, log);
-            console.Start(server, registry, options);
-            return new NodeHost(config, server, console, registry, options);
+            var tables = new BackgroundTables(server, registry, options);
+            console.Start(server, registry, tables, options);
+            return new NodeHost(config, server, console, registry, tables, options);
         }
         catch
         {
@@ -136,6 +141,7 @@ public sealed class NodeHost : IAsyncDisposable
     {
         await using (Server.ConfigureAwait(false))
         {
+            await _tables.DisposeAsync().ConfigureAwait(false);
             await _mirrors.DisposeAsync().ConfigureAwait(false);
             await _balancing.DisposeAsync().ConfigureAwait(false);
             await _console.DisposeAsync().ConfigureAwait(false);

@@ -13,6 +13,7 @@ public static class InternalTopics
     public const string Schemas = "_schemas";
 
     internal const string TransactionState = "__transaction_state";
+    internal const string Tables = "_fastlog_tables";
 
     private static readonly Dictionary<string, string> Contents = new()
     {
@@ -20,6 +21,7 @@ public static class InternalTopics
         [TransactionState] = "the state of every transaction",
         ["__share_group_state"] = "the progress of every share group",
         [Schemas] = "the schema of every schema id",
+        [Tables] = "the definitions and the catalog of all Iceberg tables",
     };
 
     /// <summary>Whether a topic is one of them. Brokers do not tell clients that of the registry's.</summary>

@@ -90,6 +90,9 @@ public sealed class SchemaRegistry : IAsyncDisposable
         _metrics?.Dispose();
     }
 
+    /// <inheritdoc cref="InProcessReads"/>
+    internal HttpMessageHandler ReadInProcess() => new InProcessReads(_store, _broker.Topic);
+
     // A missing leader has its own check, and a leader of an older release must not hold up a rolling upgrade.
     private static bool IsUnreadable(ErrorCode error) => error
         is ErrorCode.CorruptMessage or ErrorCode.KafkaStorageError or ErrorCode.InvalidRecord

@@ -62,16 +62,16 @@ internal sealed class ClusterReaders(
             : name is null ? ReadingRight.Unknown : ReadingRight.Forbidden;
     }
 
-    /// <summary>Finds out who asks the schema registry: by his password, or else by his certificate.</summary>
+    /// <summary>Finds out who asks on an HTTP listener: by his password, or else by his certificate.</summary>
     /// <returns>Null when he must say who he is, or his password is wrong.</returns>
     public async Task<HttpUser?> IdentifyAsync(
-        string? name, string password, X509Certificate2? certificate, IPAddress address)
+        string listenerName, string? name, string password, X509Certificate2? certificate, IPAddress address)
     {
         var tls = config().ListenerTls;
         KafkaPrincipal? principal = null;
         if (name is null && certificate is not null)
         {
-            principal = tls[BrokerConfig.SchemaRegistryListenerName].PrincipalMappingRules.PrincipalOf(certificate);
+            principal = tls[listenerName].PrincipalMappingRules.PrincipalOf(certificate);
         }
         else if (name is not null && (config().HasLogins || authorizer is not null))
         {

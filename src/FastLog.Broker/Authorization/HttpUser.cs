@@ -11,6 +11,9 @@ public sealed class HttpUser
 
     internal HttpUser(Requester who, Authorizer? authorizer) => (_who, _authorizer) = (who, authorizer);
 
+    /// <summary>The node itself, which may do everything.</summary>
+    internal static HttpUser Node { get; } = new(new Requester(KafkaPrincipal.Anonymous, ""), authorizer: null);
+
     /// <summary>Who he is.</summary>
     public KafkaPrincipal Principal => _who.Principal;
 
@@ -21,4 +24,9 @@ public sealed class HttpUser
     /// <param name="isAsked">Whether a refusal is logged: not for what is only left out of a list.</param>
     public bool May(AclOperation operation, AclResourceType type, string name, bool isAsked) =>
         _authorizer?.Has(_who, new Right(type, operation), name, "SchemaRegistry", isAsked) ?? true;
+
+    /// <summary>Whether the Iceberg catalog may show this user a table of a topic.</summary>
+    internal bool MayReadTableOf(string topic, bool isAsked) =>
+        _authorizer?.Has(_who, new Right(AclResourceType.Topic, AclOperation.Read), topic, "IcebergCatalog", isAsked)
+        ?? true;
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using FastLog.Broker.Authorization;
+using FastLog.Configs;
 using FastLog.Security.Tls;
 
 namespace FastLog.Broker.Schemas;
@@ -30,7 +31,12 @@ public sealed class RegistryAccess
     /// <inheritdoc cref="ClusterReaders.IdentifyAsync"/>
     public Task<HttpUser?> IdentifyAsync(
         string? name, string password, X509Certificate2? certificate, IPAddress address) =>
-        _readers.IdentifyAsync(name, password, certificate, address);
+        IdentifyOnAsync(BrokerConfig.SchemaRegistryListenerName, name, password, certificate, address);
+
+    /// <inheritdoc cref="ClusterReaders.IdentifyAsync"/>
+    internal Task<HttpUser?> IdentifyOnAsync(
+        string listenerName, string? name, string password, X509Certificate2? certificate, IPAddress address) =>
+        _readers.IdentifyAsync(listenerName, name, password, certificate, address);
 
     /// <inheritdoc cref="ClusterReaders.IdentifyTokenAsync"/>
     internal Task<HttpUser> IdentifyTokenAsync(string token, IPAddress address) =>

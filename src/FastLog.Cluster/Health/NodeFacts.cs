@@ -53,6 +53,9 @@ public sealed record NodeFacts(
     /// <summary>The issuers of tokens whose keys it lacks or cannot refresh, and why.</summary>
     internal IReadOnlyList<HealthCheck> KeyProblems { get; init; } = [];
 
+    /// <summary>What hinders the Iceberg tables that it writes.</summary>
+    internal IReadOnlyList<HealthCheck> TableProblems { get; init; } = [];
+
     /// <summary>Its queues that do not move.</summary>
     internal IReadOnlyList<Stall> Stalls { get; init; } = [];
 
@@ -75,6 +78,7 @@ public sealed record NodeFacts(
             ControllerSilenceMs = node.Quorum.LeaderSilenceMs,
             CoordinatorProblems = node.Coordinators.FindProblems(),
             KeyProblems = node.FindKeyProblems(),
+            TableProblems = node.FindTableProblems(),
             Uploads = UploadFacts.Read(node),
             Journal = JournalHealth.Read(node),
             Stalls = node.Progress.Stalls,

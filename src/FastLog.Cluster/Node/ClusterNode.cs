@@ -130,6 +130,9 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     /// <summary>Reports missing or old signing keys. Logins are checked above the node, which sets this.</summary>
     internal Func<IReadOnlyList<HealthCheck>> FindKeyProblems { get; set; } = () => [];
 
+    /// <summary>Reports what hinders this broker's Iceberg tables. Their host sets this.</summary>
+    internal Func<IReadOnlyList<HealthCheck>> FindTableProblems { get; set; } = () => [];
+
     /// <summary>Follows the metadata log, and tells what changed.</summary>
     public MetadataPublisher Metadata => _parts.Metadata;
 

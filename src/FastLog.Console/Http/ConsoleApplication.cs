@@ -27,6 +27,9 @@ internal sealed class ConsoleApplication(
     /// <summary>The page and its API, which have a login of their own; null when they are off.</summary>
     public ConsoleSite? Site { get; init; }
 
+    /// <summary>The Iceberg catalog, which has logins of its own; null on a node that is no broker.</summary>
+    public RequestDelegate? Catalog { get; init; }
+
     /// <summary>Answers probes, which have no password.</summary>
     public HealthEndpoint? Probes { get; init; }
 
@@ -51,6 +54,12 @@ internal sealed class ConsoleApplication(
         }
 
         var http = new DefaultHttpContext(context);
+        if (Catalog is not null && http.Request.Path.StartsWithSegments("/iceberg", StringComparison.Ordinal))
+        {
+            await Catalog(http).ConfigureAwait(false);
+            return;
+        }
+
         // No browser leaves the header out. Load balancers probe under names of their own, and need only the status.
         var isForeign = http.Request.Host.HasValue && IsOwnHost?.Invoke(http.Request.Host.Host) == false;
         if (isForeign

@@ -1,6 +1,7 @@
 using FastLog.Http;
 using FastLog.WebConsole.Collecting;
 using FastLog.WebConsole.Health;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
 
@@ -37,10 +38,21 @@ public sealed class HttpConsole : IAsyncDisposable
     /// <param name="guard">Decides who may read metrics; null when everybody may.</param>
     /// <param name="node">The node whose page and API are served; null for neither.</param>
     /// <param name="probes">Answers /health and /ready; null for neither.</param>
-    public static async Task<HttpConsole> StartAsync(
+    public static Task<HttpConsole> StartAsync(
         HttpSockets sockets,
         object scope,
         ILogger logger,
+        Func<HttpReader, Task<HttpAccess>>? guard = null,
+        ConsoleNode? node = null,
+        HealthEndpoint? probes = null) =>
+        StartWithCatalogAsync(sockets, scope, logger, catalog: null, guard, node, probes);
+
+    /// <summary>Like <see cref="StartAsync"/>, with a catalog that answers below <c>/iceberg</c>.</summary>
+    internal static async Task<HttpConsole> StartWithCatalogAsync(
+        HttpSockets sockets,
+        object scope,
+        ILogger logger,
+        RequestDelegate? catalog,
         Func<HttpReader, Task<HttpAccess>>? guard = null,
         ConsoleNode? node = null,
         HealthEndpoint? probes = null)
@@ -52,6 +64,7 @@ public sealed class HttpConsole : IAsyncDisposable
         {
             Site = console._site,
             Probes = probes,
+            Catalog = catalog,
             KafkaTimes = node is { Config.HasKafkaMetricNames: true } ? new(TimeProvider.System) : null,
             IsOwnHost = node is { Config.HasLogins: true } ? node.IsCalled : null,
         };

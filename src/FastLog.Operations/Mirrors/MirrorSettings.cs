@@ -12,7 +12,7 @@ public sealed record MirrorSettings
     private const string All = ".*";
 
     // What the tools of the source keep for themselves is copied only by a pattern that asks for it.
-    private const string OfTools = "__.*|_confluent.*";
+    private const string OfTools = $"__.*|_confluent.*|{InternalTopics.Tables}";
 
     /// <summary>A regular expression that the whole name of a topic must match.</summary>
     public string Topics { get; init; } = All;

@@ -23,7 +23,8 @@ internal sealed class MirrorOptions(bool needsSource)
     private readonly Option<string?> _topics = Of<string?>(
         "--topics",
         "PATTERN",
-        "Copy the topics whose whole name matches this regular expression. Default: all but __* and _confluent*.");
+        "Copy the topics whose whole name matches this regular expression. Default: all but __*, _confluent* and "
+        + "_fastlog_tables.");
 
     private readonly Option<string?> _exclude =
         Of<string?>("--exclude", "PATTERN", "Do not start mirroring topics that match this regular expression.");

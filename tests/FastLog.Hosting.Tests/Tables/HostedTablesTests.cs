@@ -1,0 +1,205 @@
+using System.Net;
+using System.Text;
+using System.Text.Json.Nodes;
+using FastLog.Client;
+using FastLog.Configs;
+using FastLog.Hosting.Tables;
+using FastLog.Iceberg.State;
+using FastLog.Network;
+using FastLog.Schemas;
+using FastLog.Schemas.Rest;
+using FastLog.Security.Authorization;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace FastLog.Hosting.Tests.Tables;
+
+[Trait("Speed", "Slow")]
+public sealed class HostedTablesTests : IDisposable
+{
+    private const string TableList = "iceberg/v1/namespaces/fastlog/tables";
+    private const string Orders = $"{TableList}/orders";
+    private const string PlainModule = "org.apache.kafka.common.security.plain.PlainLoginModule required";
+
+    private static readonly string[] Secured =
+    [
+        "listeners=SASL_PLAINTEXT://127.0.0.1:0",
+        "security.inter.broker.protocol=SASL_PLAINTEXT",
+        "sasl.enabled.mechanisms=PLAIN",
+        "sasl.mechanism.inter.broker.protocol=PLAIN",
+        $"""listener.name.sasl_plaintext.plain.sasl.jaas.config={PlainModule} user_admin="a" user_bob="b";""",
+        "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+        "super.users=User:admin",
+    ];
+
+    private readonly ScratchDirectory _scratch = new(isInMemory: true);
+
+    public void Dispose() => _scratch.Dispose();
+
+    [Fact]
+    public async Task The_catalog_answers_before_there_is_a_table_and_takes_no_change()
+    {
+        await using var node = await StartAsync();
+        using var http = HttpOf(node.HttpEndPoints[0].Port);
+
+        Assert.Contains("\"overrides\"", await http.GetStringAsync("iceberg/v1/config"), StringComparison.Ordinal);
+        Assert.Equal("""{"namespaces":[["fastlog"]]}""", await http.GetStringAsync("iceberg/v1/namespaces"));
+        Assert.Equal("""{"namespaces":[]}""", await http.GetStringAsync("iceberg/v1/namespaces?parent=fastlog"));
+        Assert.Empty(await ListAsync(http));
+        Assert.Equal(HttpStatusCode.NoContent, await StatusAsync(http, "HEAD", "iceberg/v1/namespaces/fastlog"));
+        Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(http, "GET", "iceberg/v1/namespaces/other/tables"));
+        Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(http, "HEAD", Orders));
+        Assert.Equal(HttpStatusCode.Forbidden, await StatusAsync(http, "DELETE", Orders));
+
+        http.DefaultRequestHeaders.Host = "rebound.test";
+        Assert.Equal(HttpStatusCode.Forbidden, await StatusAsync(http, "GET", TableList));
+    }
+
+    [Fact]
+    public async Task A_secured_node_writes_by_schema_and_shows_the_table_to_the_readers_of_its_topic()
+    {
+        await using var node = await StartAsync([.. Secured, "schema.registry.listeners=http://127.0.0.1:0"]);
+        var port = node.HttpEndPoints[0].Port;
+        using HttpClient admin = HttpOf(port, "admin:a"), bob = HttpOf(port, "bob:b");
+        using HttpClient nobody = HttpOf(port), guesser = HttpOf(port, "admin:b");
+        using var registry =
+            new SchemaRegistryClient(new() { Urls = [node.SchemaRegistryUrl!], BasicUserInfo = "admin:a" });
+        var id = await registry.RegisterAsync("orders-value", new SchemaSource(SchemaType.Avro, "\"int\""));
+        var client = new ClientOptions
+        {
+            BootstrapServers = node.BootstrapServers,
+            Security = ClientSecurity.FromProperties(new Dictionary<string, string>
+            {
+                ["security.protocol"] = "SASL_PLAINTEXT",
+                ["sasl.mechanism"] = "PLAIN",
+                ["sasl.jaas.config"] = $"""{PlainModule} username="admin" password="a";""",
+            }),
+        };
+
+        await CreateOrdersAsync(client, ValueMode.Schema, id);
+
+        await UntilWrittenAsync(admin);
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(nobody, "GET", Orders));
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(guesser, "GET", Orders));
+        Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(bob, "GET", Orders));
+        Assert.Empty(await ListAsync(bob));
+
+        await using var acls = new AdminClient(client);
+        await acls.CreateAclsAsync(
+        [
+            new(AclResourceType.Topic, "orders", AclPatternType.Literal, "User:bob", "*", AclOperation.Read,
+                AclPermissionType.Allow),
+        ]);
+        await UntilWrittenAsync(bob);
+        Assert.Equal(["orders", "orders_rejected"], await ListAsync(bob));
+    }
+
+    [Fact]
+    public async Task Records_wait_and_health_says_why_when_the_cluster_has_no_schemas()
+    {
+        await using var node = await StartAsync();
+        using var http = HttpOf(node.HttpEndPoints[0].Port);
+
+        await CreateOrdersAsync(new() { BootstrapServers = node.BootstrapServers }, ValueMode.Schema);
+
+        await Wait.UntilAsync(() => node.Server.AttachMetrics().CheckHealth().Checks.Any(check =>
+            check.Name == "tables" && check.Reason.Contains("iceberg.schema.registry.url", StringComparison.Ordinal)));
+        Assert.Contains("fastlog_table_failing{", await http.GetStringAsync("metrics"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_process_apart_writes_what_it_and_a_broker_serve()
+    {
+        using var ports = new ReservedPorts(1);
+        using var stop = new CancellationTokenSource();
+        string[] shared = ["iceberg.writer.enable=false", $"iceberg.warehouse.url=file://{_scratch.Path}/lake"];
+        await using var node = await StartAsync(shared);
+        using HttpClient apart = HttpOf(ports[0]), broker = HttpOf(node.HttpEndPoints[0].Port);
+        var client = new ClientOptions { BootstrapServers = node.BootstrapServers };
+        await CreateOrdersAsync(client, ValueMode.Bytes);
+
+        var running = RunApartAsync(client, [.. shared, $"http.listeners=http://127.0.0.1:{ports[0]}"], stop.Token);
+        try
+        {
+            await UntilWrittenAsync(broker);
+            await UntilWrittenAsync(apart);
+            Assert.Contains("fastlog_table_", await apart.GetStringAsync("metrics"), StringComparison.Ordinal);
+            Assert.DoesNotContain("fastlog_table_", await broker.GetStringAsync("metrics"), StringComparison.Ordinal);
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await running.WaitAsync(Wait.Limit);
+        }
+    }
+
+    [Fact]
+    public async Task A_process_apart_needs_a_place_and_serves_nothing_that_its_file_protects()
+    {
+        using var ports = new ReservedPorts(1);
+        var client = new ClientOptions { BootstrapServers = $"127.0.0.1:{ports[0]}" };
+        string[] serving = [$"iceberg.warehouse.url=file://{_scratch.Path}", "http.listeners=http://127.0.0.1:0"];
+
+        Assert.Contains("iceberg.warehouse.url", await RefusalAsync([]), StringComparison.Ordinal);
+        Assert.StartsWith("http.listeners", await RefusalAsync([.. Secured, .. serving]), StringComparison.Ordinal);
+
+        async Task<string> RefusalAsync(string[] lines) =>
+            (await Assert.ThrowsAsync<ConfigException>(() => RunApartAsync(client, lines, Wait.Timeout()))).Message;
+    }
+
+    // Tables of bytes never ask the registry.
+    private static Task RunApartAsync(ClientOptions client, string[] lines, CancellationToken stop) =>
+        TableProcess.RunAsync(
+            ServerProperties.Empty.With(lines),
+            client,
+            new SchemaRegistryOptions { Urls = [new Uri($"http://{client.BootstrapServers}")] },
+            NullLoggerFactory.Instance,
+            stop);
+
+    private static async Task CreateOrdersAsync(ClientOptions client, ValueMode values, int schemaId = 1)
+    {
+        await using var producer = new Producer(
+            new ProducerOptions { BootstrapServers = client.BootstrapServers, Security = client.Security });
+        byte[] value = [0, 0, 0, 0, (byte)schemaId, 42];
+        await producer.ProduceAsync("orders", new ProducerRecord { Value = value });
+        await using var ledger = new TableLedger(client);
+        await ledger.CreateTopicAsync(Wait.Timeout());
+        await ledger.PutAsync(
+            new TableDefinition("orders", "orders") { Values = values, CommitIntervalMs = 1000 }, Wait.Timeout());
+    }
+
+    private static HttpClient HttpOf(int port, string? login = null) => new()
+    {
+        BaseAddress = new Uri($"http://127.0.0.1:{port}"),
+        DefaultRequestHeaders =
+        {
+            Authorization = login is null ? null : new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(login))),
+        },
+    };
+
+    private static Task UntilWrittenAsync(HttpClient http) => Wait.UntilAsync(async () =>
+    {
+        using var response = await http.GetAsync(Orders);
+        var snapshots = JsonNode.Parse(await response.Content.ReadAsStringAsync())!["metadata"]?["snapshots"];
+        return snapshots?.AsArray().Any(one => (string?)one!["summary"]!["added-records"] == "1") == true;
+    });
+
+    private static async Task<IEnumerable<string>> ListAsync(HttpClient http) =>
+        JsonNode.Parse(await http.GetStringAsync(TableList))!["identifiers"]!.AsArray()
+            .Select(table => (string)table!["name"]!);
+
+    private static async Task<HttpStatusCode> StatusAsync(HttpClient http, string method, string path)
+    {
+        using var request = new HttpRequestMessage(new HttpMethod(method), path);
+        using var response = await http.SendAsync(request);
+        return response.StatusCode;
+    }
+
+    private Task<NodeHost> StartAsync(params string[] lines) => NodeHost.StartAsync(
+        Path.Combine(_scratch.Path, "data"),
+        [
+            "http.listeners=http://127.0.0.1:0",
+            "offsets.topic.num.partitions=1",
+            "group.initial.rebalance.delay.ms=0",
+            .. lines,
+        ]);
+}
