@@ -49,7 +49,7 @@ internal static partial class TablePaths
 
     [GeneratedRegex(
         @"/(data|metadata)/[^/]*(?<id>[0-9][0-9a-f]{7}-[0-9a-f]{4}-7[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12})"
-        + @"(\.parquet|(-m[0-9]+)?\.avro|\.metadata\.json)$",
+        + @"(\.parquet|(-m[0-9]+)?\.avro|\.metadata\.json)(\.[^/]+\.tmp)?$",
         RegexOptions.ExplicitCapture)]
     private static partial Regex NameWithId();
 }
