@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Reflection;
 using FastLog.Configs;
 using FastLog.Storage;
@@ -15,12 +16,16 @@ public static class ObjectStores
     /// for a share that is not mounted.</param>
     /// <exception cref="ConfigException">The URL names no store, or one whose package is missing.</exception>
     public static IObjectStore? Open(TieringConfig config, IFileSystem files, Func<bool>? holdsHistory = null) =>
-        (config.Url is null ? null : StoreUrl.Parse(config.Url)) switch
+        config.Url is null ? null : Open(StoreUrl.Parse(config.Url), config.S3, config.Azure, files, holdsHistory);
+
+    /// <summary>Opens any store with the logins of tiered storage.</summary>
+    internal static IObjectStore Open(
+        StoreUrl url, S3Config s3, AzureConfig azure, IFileSystem files, Func<bool>? holdsHistory) => url switch
         {
             StoreUrl.Folder folder => new DirectoryStore(folder.Root, files, holdsHistory),
-            StoreUrl.Bucket bucket => OpenFromPackage("S3", bucket, config.S3),
-            StoreUrl.Container container => OpenFromPackage("Azure", container, config.Azure),
-            _ => null,
+            StoreUrl.Bucket bucket => OpenFromPackage("S3", bucket, s3),
+            StoreUrl.Container container => OpenFromPackage("Azure", container, azure),
+            _ => throw new UnreachableException(),
         };
 
     // Found by name, so that a program gets a cloud's SDK only if it references that package.
