@@ -1,0 +1,40 @@
+using FastLog.Configs;
+using FastLog.Iceberg.Files;
+using FastLog.Iceberg.State;
+
+namespace FastLog.Iceberg.Catalogs;
+
+/// <summary>Where a process keeps tables: a catalog and its files, which are disposed with it.</summary>
+internal sealed class Lake(ICatalog catalog, ITableFiles files) : IDisposable
+{
+    public ICatalog Catalog => catalog;
+
+    public ITableFiles Files => files;
+
+    /// <summary>The catalog if FastLog serves it and maintains its tables; null for the user's.</summary>
+    public OwnCatalog? Own => catalog as OwnCatalog;
+
+    /// <summary>Sends no request, so a catalog or store that is down does not stop a start.</summary>
+    /// <exception cref="ConfigException">Neither a catalog nor a warehouse is set.</exception>
+    public static Lake Open(IcebergConfig config, TableLedger ledger, TimeProvider time)
+    {
+        var folder = config.WarehouseUrl is { } url ? $"{FileLocation.Of(url)}/{config.Namespace}" : null;
+        var files = new StoreFiles(config, time);
+        if (config.Catalog is { } rest)
+        {
+            var connection = new RestConnection(rest, config.S3, time, transport: null);
+            return new Lake(new RestCatalog(connection, rest.Warehouse, config.Namespace, folder), files);
+        }
+
+        return folder is null
+            ? throw new ConfigException(
+                $"tables have no place (expected {IcebergConfig.WarehouseKey} or {RestCatalogConfig.UrlKey})")
+            : new Lake(new OwnCatalog(ledger, files, folder, time), files);
+    }
+
+    public void Dispose()
+    {
+        (catalog as IDisposable)?.Dispose();
+        (files as IDisposable)?.Dispose();
+    }
+}

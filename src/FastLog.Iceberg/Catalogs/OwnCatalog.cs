@@ -1,0 +1,180 @@
+using System.Collections.Concurrent;
+using FastLog.Client;
+using FastLog.Configs;
+using FastLog.Iceberg.Files;
+using FastLog.Iceberg.Format;
+using FastLog.Iceberg.State;
+
+namespace FastLog.Iceberg.Catalogs;
+
+/// <summary>A version of a table with its metadata file.</summary>
+internal sealed record StoredTable(string MetadataLocation, ReadOnlyMemory<byte> Json, TableMetadata Metadata);
+
+/// <summary>FastLog's own catalog. A commit writes a metadata file, and swaps the pointer in the ledger.</summary>
+/// <remarks>A table's folder has a part of its UUID after its name. A cluster that shares the warehouse, or has lost
+/// its ledger, therefore starts a table elsewhere, and leaves this one as it is.</remarks>
+/// <param name="ledger">Holds the pointers.</param>
+/// <param name="files">Holds the metadata.</param>
+/// <param name="folder">The location below which the tables lie, without a final slash.</param>
+/// <param name="time">The clock.</param>
+internal sealed class OwnCatalog(TableLedger ledger, ITableFiles files, string folder, TimeProvider time) : ICatalog
+{
+    private const int FolderIdLength = 12;
+
+    // The version of each table that was read or written last.
+    private readonly ConcurrentDictionary<string, StoredTable> _cached = new();
+
+    public async Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellation) =>
+        [.. (await ReadLedgerAsync(cancellation).ConfigureAwait(false)).StoredTables];
+
+    public async Task<StoredTable?> ReadAsync(string name, CancellationToken cancellation) =>
+        (await ReadLedgerAsync(cancellation).ConfigureAwait(false)).PointerOf(name) is { } pointer
+            ? await FollowAsync(pointer, cancellation).ConfigureAwait(false)
+            : null;
+
+    public async Task<TableMetadata?> LoadAsync(string name, CancellationToken cancellation) =>
+        (await ReadAsync(name, cancellation).ConfigureAwait(false))?.Metadata;
+
+    public async Task<TableMetadata> CreateAsync(string name, NewTable table, CancellationToken cancellation)
+    {
+        if (await LoadAsync(name, cancellation).ConfigureAwait(false) is { } existing)
+        {
+            return existing;
+        }
+
+        try
+        {
+            var uuid = Guid.NewGuid();
+            var first = table.ToMetadata(uuid, LocationOf(name, uuid), time.GetUtcNow().ToUnixTimeMilliseconds());
+            return await PublishAsync(name, first, previous: null, cancellation).ConfigureAwait(false);
+        }
+        catch (CatalogException e) when (e is CommitConflictException or CommitUnknownException)
+        {
+            return await LoadAsync(name, cancellation).ConfigureAwait(false)
+                ?? throw new CatalogException(e.Message, e);
+        }
+    }
+
+    public async Task<TableMetadata> CommitAsync(string name, TableChange change, CancellationToken cancellation)
+    {
+        var pointer = (await ReadLedgerAsync(cancellation).ConfigureAwait(false)).PointerOf(name)
+            ?? throw new CatalogException($"Table {name} does not exist.");
+        var table = (await FollowAsync(pointer, cancellation).ConfigureAwait(false)).Metadata;
+        if (change.FindConflict(table) is { } conflict)
+        {
+            throw new CommitConflictException($"Table {name} has changed: {conflict}");
+        }
+
+        var next = change.ApplyTo(table, time.GetUtcNow().ToUnixTimeMilliseconds());
+        return await PublishAsync(name, next, pointer, cancellation).ConfigureAwait(false);
+    }
+
+    private static TableMetadata Parse(string location, byte[] json)
+    {
+        try
+        {
+            return TableMetadata.Parse(json) with { MetadataLocation = location };
+        }
+        catch (InvalidDataException e)
+        {
+            throw new CatalogException($"{location} cannot be read: {e.Message}", e);
+        }
+    }
+
+    private string LocationOf(string name, Guid uuid) => $"{folder}/{name}-{uuid.ToString("N")[..FolderIdLength]}";
+
+    private async Task<LedgerState> ReadLedgerAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return await ledger.ReadAsync(cancellation).ConfigureAwait(false);
+        }
+        catch (KafkaException e)
+        {
+            throw new CatalogException($"Reading the catalog failed: {e.Message}", e);
+        }
+    }
+
+    // The right to write to the ledger must not become the right to read or delete whatever a worker can reach.
+    private async Task<StoredTable> FollowAsync(TablePointer pointer, CancellationToken cancellation)
+    {
+        var (name, location) = (pointer.Table, pointer.Location);
+        if (_cached.TryGetValue(name, out var cached) && cached.MetadataLocation == location)
+        {
+            return cached;
+        }
+
+        if (location is "")
+        {
+            throw new CatalogException($"Table {name} was written by a later release of FastLog. Upgrade this one.");
+        }
+
+        if (!FileLocation.IsInside(location, folder)
+            || !location.StartsWith($"{folder}/{name}-", StringComparison.Ordinal)
+            || !location.EndsWith(".metadata.json", StringComparison.Ordinal))
+        {
+            throw new CatalogException(
+                $"The catalog names {location} for table {name}, which is not its metadata in {folder}. All writers "
+                + $"need the {IcebergConfig.WarehouseKey} and the namespace with which the table was created.");
+        }
+
+        var json = await files.ReadAsync(location, cancellation).ConfigureAwait(false);
+        var table = Parse(location, json);
+        if (table.Location != LocationOf(name, table.Uuid) || !FileLocation.IsInside(location, table.Location))
+        {
+            throw new CatalogException($"{location} describes a table in another folder.");
+        }
+
+        return _cached[name] = new StoredTable(location, json, table);
+    }
+
+    private async Task<TableMetadata> PublishAsync(
+        string name, TableMetadata table, TablePointer? previous, CancellationToken cancellation)
+    {
+        var version = previous is null ? 0 : previous.Version + 1;
+        var location = TablePaths.NewMetadataFile(table, version, time.GetUtcNow());
+        var stored = new StoredTable(location, table.ToBytes(), table with { MetadataLocation = location });
+        await files.WriteAsync(location, stored.Json, cancellation).ConfigureAwait(false);
+
+        var proposal = new TablePointer(name, version, Guid.NewGuid(), location)
+        {
+            Parent = previous?.Nonce ?? Guid.Empty,
+        };
+        switch (await SwapAsync(proposal, cancellation).ConfigureAwait(false))
+        {
+            case SwapOutcome.Won:
+                _cached[name] = stored;
+                return stored.Metadata;
+            case SwapOutcome.Lost:
+                await DiscardAsync(location, cancellation).ConfigureAwait(false);
+                throw new CommitConflictException($"Another writer has committed version {version} of table {name}.");
+            default:
+                throw new CommitUnknownException($"The catalog does not show who committed version {version}.");
+        }
+    }
+
+    private async Task<SwapOutcome> SwapAsync(TablePointer proposal, CancellationToken cancellation)
+    {
+        try
+        {
+            return await ledger.SwapAsync(proposal, cancellation).ConfigureAwait(false);
+        }
+        catch (KafkaException e)
+        {
+            throw new CommitUnknownException($"Writing to the catalog failed: {e.Message}", e);
+        }
+    }
+
+    // An engine that reads the folder without the catalog takes the metadata file with the highest number.
+    private async Task DiscardAsync(string location, CancellationToken cancellation)
+    {
+        try
+        {
+            await files.DeleteAsync([location], cancellation).ConfigureAwait(false);
+        }
+        catch (IOException)
+        {
+            // The file is an orphan now, and the caller must still hear of the conflict.
+        }
+    }
+}

@@ -1,0 +1,75 @@
+using System.Net;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace FastLog.Iceberg.Catalogs;
+
+/// <summary>What came back from a REST catalog or from its token service.</summary>
+/// <param name="Status">Null when no complete answer came.</param>
+/// <param name="Body">Null unless it is a JSON object.</param>
+/// <param name="Problem">One line for the user in case the request has failed. It holds no credentials.</param>
+internal sealed record RestAnswer(HttpStatusCode? Status, JsonObject? Body, string Problem)
+{
+    private const int MessageLengthMax = 400;
+    private const HttpStatusCode LoginExpired = (HttpStatusCode)419;
+
+    public bool IsSuccess => Status is >= HttpStatusCode.OK and < HttpStatusCode.MultipleChoices;
+
+    public bool IsLoginRefused => Status is HttpStatusCode.Unauthorized or LoginExpired;
+
+    /// <summary>Whether the request has failed, and the server may have carried it out nevertheless.</summary>
+    public bool IsInconclusive =>
+        Status is null or HttpStatusCode.RequestTimeout or >= HttpStatusCode.InternalServerError;
+
+    public static async Task<RestAnswer> ReceiveAsync(
+        HttpClient http, HttpRequestMessage request, CancellationToken cancellation)
+    {
+        var server = request.RequestUri!.Authority;
+        try
+        {
+            using var response = await http.SendAsync(request, cancellation).ConfigureAwait(false);
+            var body = Parse(await response.Content.ReadAsByteArrayAsync(cancellation).ConfigureAwait(false));
+            var message = MessageOf(body, request.Headers.Authorization?.Parameter);
+            return new(response.StatusCode, body, $"{server} answered {(int)response.StatusCode}{message}");
+        }
+        catch (HttpRequestException e)
+        {
+            // The message about a tunnel names the proxy with its password.
+            var reason = e.HttpRequestError == HttpRequestError.ProxyTunnelError
+                ? "the proxy refused the connection"
+                : e.GetBaseException().Message.TrimEnd('.');
+            return new(null, null, $"{server} did not answer: {reason}");
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            return new(null, null, $"{server} did not answer in time");
+        }
+    }
+
+    /// <summary>The string or number at a path in the body; null for anything else.</summary>
+    public string? Text(params string[] path) => TextAt(Body, path);
+
+    private static string? TextAt(JsonNode? root, params string[] path) =>
+        (path.Aggregate(root, (node, name) => (node as JsonObject)?[name]) as JsonValue)?.ToString();
+
+    private static JsonObject? Parse(byte[] body)
+    {
+        try
+        {
+            return JsonNode.Parse(body, documentOptions: new() { AllowDuplicateProperties = false }) as JsonObject;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    // Iceberg, OAuth and AWS each have a place for it. After the first line, AWS repeats the signed headers.
+    private static string MessageOf(JsonObject? body, string? token)
+    {
+        var message = TextAt(body, "error", "message") ?? TextAt(body, "error") ?? TextAt(body, "message") ?? "";
+        var shown = token is null or "" ? message : message.Replace(token, "[hidden]", StringComparison.Ordinal);
+        var line = string.Concat(shown.TakeWhile(c => !char.IsControl(c)).Take(MessageLengthMax)).TrimEnd('.', ' ');
+        return line is "" ? "" : $": {line}";
+    }
+}

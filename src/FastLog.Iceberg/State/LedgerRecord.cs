@@ -1,0 +1,64 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace FastLog.Iceberg.State;
+
+/// <summary>A record of the ledger's topic. Readers ignore fields that they do not know, so the format's version
+/// changes only when that would mislead them.</summary>
+/// <param name="Key">The kind of record, the table, and what else identifies it, with slashes between them.</param>
+/// <param name="Value">JSON; null for a tombstone.</param>
+internal sealed record LedgerRecord(string Key, byte[]? Value)
+{
+    public const string DefinitionKind = "table";
+    public const string StatusKind = "writer";
+    public const string PointerKind = "pointer";
+
+    private const int FormatVersion = 1;
+
+    private static readonly JsonSerializerOptions Json = new()
+    {
+        PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+        IgnoreReadOnlyProperties = true,
+        Converters = { new JsonStringEnumConverter(JsonNamingPolicy.CamelCase, allowIntegerValues: false) },
+    };
+
+    public bool HasLaterFormat => Parse<JsonElement>() is { Version: > FormatVersion };
+
+    public static string DefinitionKey(string table) => $"{DefinitionKind}/{table}";
+
+    public static string StatusKey(string table, string writer) => $"{StatusKind}/{table}/{writer}";
+
+    public static string KeyOf(TablePointer pointer) =>
+        $"{PointerKind}/{pointer.Table}/{pointer.Version}/{pointer.Nonce:N}";
+
+    public static LedgerRecord Of(TableDefinition definition) => Of(DefinitionKey(definition.Name), definition);
+
+    public static LedgerRecord Of(WriterStatus status) => Of(StatusKey(status.Table, status.WriterId), status);
+
+    public static LedgerRecord Of(TablePointer pointer) => Of(KeyOf(pointer), pointer);
+
+    public static LedgerRecord Tombstone(string key) => new(key, null);
+
+    /// <summary>Null for a tombstone, and for a value that cannot be read.</summary>
+    public T? Read<T>()
+        where T : class => Parse<T>() is { Version: FormatVersion } read ? read.Value : null;
+
+    private static LedgerRecord Of<T>(string key, T value) =>
+        new(key, JsonSerializer.SerializeToUtf8Bytes(new Versioned<T>(FormatVersion, value), Json));
+
+    private Versioned<T>? Parse<T>()
+    {
+        try
+        {
+            return Value is null ? null : JsonSerializer.Deserialize<Versioned<T>>(Value, Json);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private sealed record Versioned<T>(int Version, T Value);
+}
