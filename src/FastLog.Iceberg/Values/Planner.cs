@@ -1,0 +1,33 @@
+namespace FastLog.Iceberg.Values;
+
+/// <summary>The limits and the names of columns, which are the same for all formats.</summary>
+internal abstract class Planner
+{
+    public const int NestingMax = 32;
+
+    /// <summary>Nested fields and elements count too, since each needs a writer in each open buffer.</summary>
+    public const int ColumnsMax = 1000;
+
+    /// <summary>The only column of a record without fields, because Parquet has no empty struct.</summary>
+    protected const string PresentName = "_present";
+
+    private int _columns;
+
+    /// <summary>Keeps the fields of the outermost record apart from the columns that every table has.</summary>
+    protected static string ColumnName(string name, int recordDepth) =>
+        recordDepth == 0 && name.StartsWith("kafka_", StringComparison.OrdinalIgnoreCase) ? $"value_{name}" : name;
+
+    /// <summary>Comes before a column is planned: a short schema that reuses its types can have billions.</summary>
+    protected void CountColumn(int depth)
+    {
+        if (depth > NestingMax)
+        {
+            throw new InvalidDataException($"it is nested more than {NestingMax} levels deep");
+        }
+
+        if (depth > 0 && ++_columns > ColumnsMax)
+        {
+            throw new InvalidDataException($"it has more than {ColumnsMax} columns");
+        }
+    }
+}

@@ -1,0 +1,117 @@
+using FastLog.Schemas;
+using FastLog.Schemas.Rest;
+
+namespace FastLog.Iceberg.Values;
+
+/// <summary>Finds the shapes of a topic's values in the schema registry. One thread at a time may use it.</summary>
+internal sealed class ValueSchemas(SchemaRegistryClient registry, string topic, TimeProvider time)
+{
+    /// <summary>How many schemas and shapes are cached, together.</summary>
+    public const int CachedMax = 256;
+
+    private static readonly TimeSpan RefusalLifetime = TimeSpan.FromSeconds(1);
+    private static readonly ValueShape NoSchema = ValueShape.Refused("the value has no schema id");
+
+    private readonly string _subject = WireFormat.Subject(topic, isKey: false);
+    private readonly Dictionary<(int Id, Guid Guid), Answer> _answers = [];
+    private int _cached;
+
+    /// <summary>Null if the registry must be asked, which <see cref="FindAsync"/> does.</summary>
+    public ValueShape? Find(ReadOnlySpan<byte> value, ReadOnlySpan<byte> idHeader)
+    {
+        var framed = new FramedValue(value, idHeader);
+        if (framed.Schema is not { } name)
+        {
+            return NoSchema;
+        }
+
+        return _answers.TryGetValue(name, out var answer) && !IsStale(answer) ? ShapeOf(framed, answer) : null;
+    }
+
+    /// <exception cref="SchemaRegistryException">The registry gave no verdict. Try the same record again.</exception>
+    public async ValueTask<ValueShape> FindAsync(
+        ReadOnlyMemory<byte> value, ReadOnlyMemory<byte> idHeader, CancellationToken cancellationToken)
+    {
+        if (Find(value.Span, idHeader.Span) is { } known)
+        {
+            return known;
+        }
+
+        var name = new FramedValue(value.Span, idHeader.Span).Schema!.Value;
+        Answer answer;
+        try
+        {
+            var record = await registry.OpenInAsync(_subject, value, idHeader, cancellationToken);
+            answer = new(record!.Value.Schema, time.GetTimestamp(), []);
+        }
+        catch (Exception e) when (IsVerdict(e))
+        {
+            var shown = name.Guid == Guid.Empty ? $"{name.Id}" : $"{name.Guid}";
+            var refusal = ValueShape.Refused($"the registry has no usable schema {shown}: {e.Message}");
+            answer = new(null, time.GetTimestamp(), [([], refusal)]);
+        }
+
+        var shape = ShapeOf(new FramedValue(value.Span, idHeader.Span), answer);
+        CountEntry();
+        _answers[name] = answer;
+        return shape;
+    }
+
+    /// <summary>A 404 without one of the registry's own codes comes from a proxy or a wrong URL.</summary>
+    private static bool IsVerdict(Exception failure) => failure
+        is SchemaException
+        or SchemaRegistryException { ErrorCode: (> 40400 and < 40500) or (> 42200 and < 42300) };
+
+    /// <summary>A schema never changes, but a missing one may be imported later.</summary>
+    private bool IsStale(Answer answer) =>
+        answer.Schema is null && time.GetElapsedTime(answer.ReceivedAt) > RefusalLifetime;
+
+    private ValueShape ShapeOf(FramedValue value, Answer answer)
+    {
+        // Indexes start with their count, so those of one message never begin those of another.
+        foreach (var (indexes, shape) in answer.Shapes)
+        {
+            if (value.FromIndexes.StartsWith(indexes))
+            {
+                return shape;
+            }
+        }
+
+        var planned = answer.Schema!.Type == SchemaType.Protobuf
+            ? PlanMessage(answer.Schema, value.FromIndexes.ToArray())
+            : (Indexes: [], Shape: ValueShape.Of(answer.Schema));
+        if (planned.Shape != ValueShape.NoMessage)
+        {
+            CountEntry();
+            answer.Shapes.Add(planned);
+        }
+
+        return planned.Shape;
+    }
+
+    private static (byte[] Indexes, ValueShape Shape) PlanMessage(ParsedSchema schema, byte[] body)
+    {
+        try
+        {
+            var (indexes, message) = WireFormat.SplitMessageIndexes(body);
+            return (body[..^message.Length], ValueShape.Of(schema, indexes));
+        }
+        catch (SchemaException)
+        {
+            return ([], ValueShape.NoMessage);
+        }
+    }
+
+    private void CountEntry()
+    {
+        if (++_cached > CachedMax)
+        {
+            _answers.Clear();
+            _cached = 1;
+        }
+    }
+
+    /// <summary>Only Protobuf has several shapes. A refusal has no schema, and its one shape has the reason.</summary>
+    private sealed record Answer(
+        ParsedSchema? Schema, long ReceivedAt, List<(byte[] Indexes, ValueShape Shape)> Shapes);
+}
