@@ -102,17 +102,20 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
     /// <summary>Reading failed for good; a jump makes it go on.</summary>
     public bool HasFailed { get; set; }
 
+    /// <summary>Where the log parts from what was read, if that is why reading failed.</summary>
+    public OffsetAndMetadata? TruncatedTo { get; set; }
+
     /// <summary>No fetch before this timestamp of the clock, after a failure.</summary>
     public long NotBefore { get; set; }
 
     public int Failures { get; set; }
 
     /// <summary>Goes where the application wants to read from.</summary>
-    public void SeekTo(StartPosition start)
+    public void SeekTo(StartPosition start, int leaderEpoch = -1)
     {
         Wanted = start;
         progress?.ForgetExplicit();
-        JumpTo(start);
+        JumpTo(start, leaderEpoch);
     }
 
     public void JumpTo(StartPosition start, int leaderEpoch = -1)
@@ -120,6 +123,7 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
         Generation++;
         _lent.Clear();
         HasFailed = false;
+        TruncatedTo = null;
         NeedsCommitted = false;
         Start = start.Offset is null ? start : null;
         FetchOffset = start.Offset ?? Unknown;

@@ -9,6 +9,27 @@ public sealed partial class Consumer
     private StartPosition ResetPosition =>
         Options.OffsetReset == OffsetReset.Earliest ? StartPosition.Earliest : StartPosition.Latest;
 
+    /// <summary>Goes to a position that the application has stored. Its leader epoch reveals a truncation.</summary>
+    internal void SeekTo(TopicAndPartition partition, OffsetAndMetadata position)
+    {
+        lock (_gate)
+        {
+            Require(partition).SeekTo(StartPosition.AtOffset(position.Offset), position.LeaderEpoch);
+        }
+
+        OnChange();
+    }
+
+    /// <summary>The partitions that wait for a seek, each with its log's new end if it was truncated.</summary>
+    internal Dictionary<TopicAndPartition, OffsetAndMetadata?> FailedPartitions()
+    {
+        lock (_gate)
+        {
+            return _assigned.Values.Where(partition => partition.HasFailed)
+                .ToDictionary(partition => partition.Name, partition => partition.TruncatedTo);
+        }
+    }
+
     /// <summary>Asks what the group has committed for partitions that start there; false when some are still
     /// open.</summary>
     private async Task<bool> FindCommittedAsync()
@@ -129,6 +150,7 @@ public sealed partial class Consumer
             var loss = $"the log was truncated to offset {end.Offset} after it was read up to {partition.Position}";
             if (Options.OffsetReset == OffsetReset.None)
             {
+                partition.TruncatedTo = new OffsetAndMetadata(end.Offset, end.LeaderEpoch);
                 FailLocked(partition, KafkaException.For(ErrorCode.OffsetOutOfRange, partition.Name.ToString(), loss));
                 return;
             }

@@ -79,6 +79,9 @@ public sealed partial class FetchedRecords : IDisposable
     /// <summary>The partition's generation when these were fetched.</summary>
     internal int Generation { get; private set; }
 
+    /// <summary>The topic that these were fetched from; zero when the broker does not say.</summary>
+    internal Guid TopicId { get; private set; }
+
     /// <summary>Walks the records.</summary>
     /// <exception cref="KafkaException">While walking: <see cref="ErrorCode.CorruptMessage"/>.</exception>
     public RecordsEnumerator GetEnumerator() => new(this);
@@ -147,6 +150,7 @@ public sealed partial class FetchedRecords : IDisposable
         _bytes = wholeBatches;
         _firstOffset = partition.FetchOffset;
         Generation = partition.Generation;
+        TopicId = partition.TopicId;
         (NextOffset, LeaderEpoch) = next;
         _takenUntil = long.MaxValue;
         ValidUntil = long.MaxValue;
@@ -155,6 +159,13 @@ public sealed partial class FetchedRecords : IDisposable
         EndOffset = isCommittedOnly && data.LastStableOffset >= 0 ? data.LastStableOffset : data.HighWatermark;
         LogStartOffset = data.LogStartOffset;
         _aborted.Load(isCommittedOnly ? data.AbortedTransactions : null);
+    }
+
+    /// <summary>Frees the buffers of the last walk, which a consumer otherwise keeps for each partition.</summary>
+    internal void ReleaseScratch()
+    {
+        _joined.Release();
+        _unpacked.Release();
     }
 
     /// <summary>Frees the buffers for good.</summary>
