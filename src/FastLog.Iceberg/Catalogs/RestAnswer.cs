@@ -1,6 +1,6 @@
 using System.Net;
-using System.Text.Json;
 using System.Text.Json.Nodes;
+using FastLog.Iceberg.Format;
 
 namespace FastLog.Iceberg.Catalogs;
 
@@ -56,9 +56,9 @@ internal sealed record RestAnswer(HttpStatusCode? Status, JsonObject? Body, stri
     {
         try
         {
-            return JsonNode.Parse(body, documentOptions: new() { AllowDuplicateProperties = false }) as JsonObject;
+            return JsonMembers.Parse(body) as JsonObject;
         }
-        catch (JsonException)
+        catch (InvalidDataException)
         {
             return null;
         }
