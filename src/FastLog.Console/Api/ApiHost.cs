@@ -71,6 +71,7 @@ internal sealed class ApiHost : IAsyncDisposable
         MoveApi.Map(api);
         BalanceApi.Map(api);
         MirrorApi.Map(api);
+        TableApi.Map(api);
         GroupApi.Map(api);
         QueueApi.Map(api);
         SchemaApi.Map(api);

@@ -52,6 +52,8 @@ internal sealed class Session(string? user, ConsumerOptions options)
 
     public Cached<(IReadOnlyList<HealthRow> Checks, int PartitionsCount)> Health => Resume().Health;
 
+    public Cached<List<ShownTable>> Tables => Resume().Tables;
+
     public CopyRate CopyRate { get; } = new();
 
     public CancellationToken Ended => _ended.Token;

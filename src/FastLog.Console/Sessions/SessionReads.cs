@@ -3,6 +3,7 @@ using FastLog.Operations;
 using FastLog.Operations.Groups;
 using FastLog.Operations.Mirrors;
 using FastLog.Schemas.Rest;
+using FastLog.WebConsole.Api;
 using FastLog.WebConsole.Views;
 
 namespace FastLog.WebConsole.Sessions;
@@ -34,6 +35,8 @@ internal sealed class SessionReads(ConsumerOptions options, SchemaRegistryClient
     /// <summary>The checks read every partition, so a large cluster keeps them for longer.</summary>
     public Cached<(IReadOnlyList<HealthRow> Checks, int PartitionsCount)> Health { get; } =
         new(health => health.PartitionsCount);
+
+    public Cached<List<ShownTable>> Tables { get; } = new(tables => tables.Count);
 
     private CancellationToken Ended => _ended.Token;
 

@@ -12,6 +12,7 @@ using FastLog.Server.Commands.Serving;
 using FastLog.Server.Commands.Share;
 using FastLog.Server.Commands.Shell;
 using FastLog.Server.Commands.Storage;
+using FastLog.Server.Commands.Tables;
 using FastLog.Server.Commands.Tls;
 using FastLog.Server.Commands.Transactions;
 using FastLog.Server.Commands.Users;
@@ -49,6 +50,7 @@ internal static class CommandTree
         root.Add(TransactionCommand.Create());
         root.Add(ClusterCommand.Create());
         root.Add(MirrorCommand.Create());
+        root.Add(TableCommand.Create());
         root.Add(AclCommand.Create());
         root.Add(StorageCommand.Create());
         root.Add(TlsCommand.Create());

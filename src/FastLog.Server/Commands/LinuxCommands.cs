@@ -9,7 +9,7 @@ internal static class LinuxCommands
     public static readonly string[] Paths =
     [
         "fastlog server", "fastlog storage", "fastlog log", "fastlog doctor", "fastlog debug", "fastlog bench",
-        "fastlog cluster demo", "fastlog cluster restore", "fastlog cluster add-controller",
+        "fastlog cluster demo", "fastlog cluster restore", "fastlog cluster add-controller", "fastlog table run",
     ];
 
     /// <summary>Why a command line cannot be carried out on another system; null if it can. Help always can.</summary>

@@ -385,6 +385,22 @@ test("a mirror shows its lag, and is paused and resumed", async ({ page, user })
   copy.child.kill("SIGKILL");
 });
 
+test("a topic's page shows its Iceberg table", async ({ page, user }) => {
+  await page.goto(`${broker.url}#/topics?id=orders`);
+  await user.click("Iceberg");
+  await user.sees("fastlog table create orders");
+
+  await broker.api("POST", "topics", { name: "plain" });
+  await broker.produce("plain", orders(3));
+  await finish(broker.client("table", "create", "plain", "--values", "schema", "--commit-interval-ms", "100"));
+  await expect.poll(() => broker.api("GET", "topics/plain/tables")).toMatchObject([{ lag: 0, rejected: 3 }]);
+  await finish(broker.client("table", "pause", "plain"));
+  expect(await broker.api("GET", "topics/orders/tables")).toEqual([]);
+  await page.goto(`${broker.url}#/topics?id=plain&tab=iceberg`);
+  await user.sees(/State Paused.*Lag 0.*Rows 0.*Rejected 3.*plain_rejected/);
+  await user.inspect("iceberg");
+});
+
 test("an open tail does not keep the broker from stopping, and the page says that it is gone", async ({
   page,
   user,

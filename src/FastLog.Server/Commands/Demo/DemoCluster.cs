@@ -94,6 +94,7 @@ internal sealed class DemoCluster : IAsyncDisposable
                 // Only a broker that serves a console keeps its charts and the past lag of its groups.
                 $"http.listeners={(id == 1 ? cluster.ConsoleAddress : "http://127.0.0.1:0")}",
                 $"schema.registry.listeners={(id == 1 ? cluster.RegistryAddress : "")}",
+                $"iceberg.warehouse.url={new Uri(Path.Combine(directory, "warehouse")).AbsoluteUri}",
                 $"default.replication.factor={Math.Min(count, ReplicasCountMax)}",
                 "group.initial.rebalance.delay.ms=0",
                 "log.retention.check.interval.ms=1000",

@@ -20,6 +20,7 @@ internal static class NextSteps
         ($"fastlog share describe {SampleTraffic.Workers}", "the workers of a queue"),
         ("fastlog cluster zones", "the traffic between racks"),
         ("fastlog cluster capacity", $"the sample pretends to have disks of {SampleTraffic.DiskMBPerSecond} MB/s"),
+        ($"fastlog table create {SampleTraffic.Orders} --values schema --commit-interval-ms 5000", ""),
     ];
 
     private static readonly (string Command, string Why)[] WithTiers =
@@ -40,7 +41,7 @@ internal static class NextSteps
         }
 
         steps.Add(("fastlog cluster health", ""));
-        var width = steps.Max(step => step.Command.Length);
+        var width = steps.Where(step => step.Why.Length > 0).Max(step => step.Command.Length);
         string[] address = cluster.HasUsualPort
             ? []
             : [$"  export {ClientOptions.BootstrapServersVariable}={cluster.BootstrapServers}"];
@@ -52,6 +53,7 @@ internal static class NextSteps
             [
                 $"Console: {cluster.ConsoleAddress}",
                 $"Schema registry: {cluster.RegistryAddress}",
+                $"Iceberg catalog: {cluster.ConsoleAddress}/iceberg",
                 "Try in another terminal:",
                 .. address,
                 .. registry,

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Diagnostics;
 using FastLog.Client;
 using FastLog.Cluster.Health;
+using FastLog.Iceberg.State;
 using FastLog.Operations.Mirrors;
 using FastLog.Operations.Zones;
 
@@ -82,6 +83,10 @@ internal static class ClusterHealthCommand
             checks.AddRange(ClusterChecks.Partitions(partitions));
             var unmet = TopicPreferences.CheckAsync(admin, brokers, cancellationToken);
             checks.AddRange(PreferenceChecks.Of(await AskAsync(PreferenceChecks.Name, unmet).ConfigureAwait(false)));
+            if (partitions.ContainsKey(TableLedger.Topic))
+            {
+                checks.AddRange(await TableChecks.ReadAsync(admin, cancellationToken).ConfigureAwait(false));
+            }
         }
 
         List<ReplicaTrouble> troubles = [];

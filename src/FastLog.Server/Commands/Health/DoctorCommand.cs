@@ -55,7 +55,8 @@ internal static class DoctorCommand
         BrokerConfigResult read, string? path, CancellationToken cancellationToken)
     {
         var issuers = await IssuerChecks.OfAsync(read.Config, cancellationToken).ConfigureAwait(false);
-        var machine = CheckReport.Of([.. Examine(read, path).Checks, .. issuers]);
+        var lake = await LakeChecks.OfAsync(read.Config, cancellationToken).ConfigureAwait(false);
+        var machine = CheckReport.Of([.. Examine(read, path).Checks, .. issuers, .. lake]);
         return await StoreCheck.OfAsync(read.Config, cancellationToken).ConfigureAwait(false) is { } store
             ? CheckReport.Of([.. machine.Checks, store])
             : machine;

@@ -5,6 +5,7 @@ using FastLog.Schemas.Rest;
 using FastLog.Security;
 using FastLog.Server.Commands.Profiles;
 using FastLog.Server.Commands.Schemas;
+using FastLog.Server.Commands.Tables;
 
 namespace FastLog.Server.Commands.Shell;
 
@@ -131,6 +132,11 @@ internal static class CompletionCommand
             {
                 var listing = await admin.ListMirrorsAsync(deadline.Token).ConfigureAwait(false);
                 return listing.Mirrors.Select(mirror => mirror.Name);
+            }
+
+            if (kind == NameKind.Table)
+            {
+                return await TableCommand.ListNamesAsync(admin, deadline.Token).ConfigureAwait(false);
             }
 
             return kind == NameKind.Topic

@@ -14,6 +14,7 @@ internal enum NameKind
     Profile,
     Subject,
     Mirror,
+    Table,
 }
 
 /// <summary>What may stand at the end of a command line.</summary>
@@ -75,6 +76,7 @@ internal sealed record Completions(IEnumerable<(string Word, string? Description
             (_, _, "topic" or "--topic") or ("topic", not "create", "name") => new([], NameKind.Topic),
             (_, _, "group" or "--group" or "--ignore-group") => new([], NameKind.Group),
             (_, not "create", "mirror") => new([], NameKind.Mirror),
+            (_, _, "table") => new([], NameKind.Table),
             ("schema", _, "subject") or (_, _, "--key-schema" or "--value-schema") => new([], NameKind.Subject),
             (_, _, "profile" or ProfileOption.Name) => new([], NameKind.Profile),
             ("topic" or "mirror", _, "--config") =>

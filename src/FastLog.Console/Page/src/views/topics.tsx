@@ -8,6 +8,7 @@ import { rescan } from "../scan";
 import type { ClusterState } from "./cluster";
 import { Configs } from "./configs";
 import { GroupState } from "./groups";
+import { IcebergTables } from "./iceberg";
 import { CopyBadge, CopyNotice, type Status as MirrorStatus } from "./mirrors";
 import { Produce, Records } from "./records";
 
@@ -262,6 +263,7 @@ export function Topic({ id }: { id: string }) {
               ),
               Consumers: <Consumers path={path} />,
               Configuration: <Configs type="topic" name={id} />,
+              Iceberg: <IcebergTables topic={id} path={`${path}/tables`} />,
             }}
           />
         )}

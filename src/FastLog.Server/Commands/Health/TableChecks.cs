@@ -1,0 +1,41 @@
+using FastLog.Client;
+using FastLog.Cluster.Health;
+using FastLog.Iceberg.State;
+using FastLog.Iceberg.Status;
+using FastLog.Server.Commands.Tables;
+
+namespace FastLog.Server.Commands.Health;
+
+/// <summary>The lines of <c>cluster health</c> on Iceberg tables. None fails, since clients are still served.</summary>
+internal static class TableChecks
+{
+    private const string Name = "table";
+
+    public static async Task<List<HealthCheck>> ReadAsync(AdminClient admin, CancellationToken cancellation)
+    {
+        try
+        {
+            var reports = await TableReports.ReadAsync(admin, cancellation).ConfigureAwait(false);
+            return [.. reports.Select(report => Of(new TableDocument(report)))];
+        }
+        catch (KafkaException e)
+        {
+            const string Advice = $"Check that topic {TableLedger.Topic} is online, and that this user has Read on it.";
+            return [HealthCheck.Warning(Name, $"the tables were not checked: {e.Message}", Advice)];
+        }
+    }
+
+    private static HealthCheck Of(TableDocument table)
+    {
+        var state = TableOutput.Sentence(table) + (table.Rejected > 0 ? $", {table.Rejected} record(s) rejected" : "");
+        var more = table.Problems.Count > 1 ? $" (and {table.Problems.Count - 1} more)" : "";
+        return table switch
+        {
+            { Problems: [var first, ..] } => HealthCheck.Warning(
+                Name, $"{state}; {first}{more}", $"'fastlog table describe {table.Name}' shows the details."),
+            { State: TableState.Paused } => HealthCheck.Warning(
+                Name, state, $"Run 'fastlog table resume {table.Name}' before retention deletes unwritten records."),
+            _ => HealthCheck.Ok(Name, state),
+        };
+    }
+}
