@@ -1,0 +1,22 @@
+using FastLog.Iceberg.Writing;
+
+namespace FastLog.Iceberg.State;
+
+/// <summary>What a worker last said of a table. Only reports read it: no commit depends on it.</summary>
+internal sealed record WriterStatus(string Table, string WriterId)
+{
+    public const long HeartbeatMs = 30_000;
+
+    public long UpdatedMs { get; init; }
+
+    public bool IsStopped { get; init; }
+
+    public string? Location { get; init; }
+
+    /// <summary>That of the whole table, so that a report needs neither catalog nor store.</summary>
+    public TableProgress? Progress { get; init; }
+
+    public string? Error { get; init; }
+
+    public bool IsLiveAt(long nowMs) => !IsStopped && nowMs - UpdatedMs < 3 * HeartbeatMs;
+}

@@ -1,0 +1,129 @@
+using System.Text.Json;
+using FastLog.Iceberg.Format;
+using FastLog.Iceberg.Status;
+
+namespace FastLog.Iceberg.Writing;
+
+/// <summary>
+/// Which records of a topic a table holds. Each commit stores this twice: in its snapshot's summary, which follows a
+/// rollback, and in a property, which outlives the snapshot when another engine compacts and expires.
+/// </summary>
+internal sealed record TableProgress(string ClusterId, string Topic, string TopicId)
+{
+    public const string Key = "fastlog.progress";
+
+    private const int CurrentVersion = 1;
+    private const int HistoryCountMax = 16;
+
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    {
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+    };
+
+    public int Version { get; init; } = CurrentVersion;
+
+    /// <summary>That of the snapshot which stored this.</summary>
+    public long SequenceNumber { get; init; }
+
+    /// <summary>Grows whenever positions go back, so that a stale writer never finds its start again.</summary>
+    public int Generation { get; init; }
+
+    /// <summary>By partition. A partition that was added later starts at 0.</summary>
+    public IReadOnlyList<long> Offsets { get; init; } = [];
+
+    public IReadOnlyList<int> LeaderEpochs { get; init; } = [];
+
+    public long Rows { get; init; }
+
+    public long Rejected { get; init; }
+
+    /// <summary>What the records took in the log.</summary>
+    public long ReadBytes { get; init; }
+
+    /// <summary>Grows with every commit, even if the writers' clocks differ.</summary>
+    public long CommittedMs { get; init; }
+
+    /// <summary>The last ones, oldest first.</summary>
+    public IReadOnlyList<TableGap> Gaps { get; init; } = [];
+
+    public IReadOnlyList<string> FormerTopicIds { get; init; } = [];
+
+    /// <summary>Null for a table without a snapshot.</summary>
+    /// <exception cref="InvalidDataException">The table has rows, and does not say which.</exception>
+    public static TableProgress? Of(TableMetadata table)
+    {
+        Snapshot? oldest = null;
+        foreach (var snapshot in table.Ancestry)
+        {
+            if (snapshot.Summary.TryGetValue(Key, out var summary))
+            {
+                return Parse(summary);
+            }
+
+            oldest = snapshot;
+        }
+
+        if (oldest is null)
+        {
+            return null;
+        }
+
+        var last = table.Properties.TryGetValue(Key, out var property)
+            ? Parse(property)
+            : throw new InvalidDataException("another program has written a table of this name: choose another name");
+        return oldest.SequenceNumber >= last.SequenceNumber ? last : throw new InvalidDataException(
+            "the table was rolled back to a snapshot without offsets: make one current whose summary has " + Key);
+    }
+
+    public Position PositionOf(int partition) => new(
+        partition < Offsets.Count ? Offsets[partition] : 0,
+        partition < LeaderEpochs.Count ? LeaderEpochs[partition] : -1);
+
+    /// <summary>This, if the source is the table's topic; a new beginning, if that was created again.</summary>
+    /// <exception cref="InvalidDataException">The table must not take the source's records.</exception>
+    public TableProgress Follow(TableProgress source, long nowMs)
+    {
+        if (source.ClusterId != ClusterId || source.Topic != Topic)
+        {
+            throw new InvalidDataException(
+                $"a table of this name holds topic {Topic} of cluster {ClusterId}: choose another name");
+        }
+
+        if (FormerTopicIds.Contains(source.TopicId))
+        {
+            throw new InvalidDataException($"a broker still describes the deleted topic with the id {source.TopicId}");
+        }
+
+        return source.TopicId == TopicId ? this : With([new(-1, -1, -1, GapCause.TopicReplaced, nowMs)], nowMs) with
+        {
+            TopicId = source.TopicId,
+            FormerTopicIds = [.. FormerTopicIds.Append(TopicId).TakeLast(HistoryCountMax)],
+            Offsets = [],
+            LeaderEpochs = [],
+        };
+    }
+
+    public TableProgress With(IReadOnlyList<TableGap> gaps, long nowMs) => this with
+    {
+        Generation = gaps.All(gap => gap.Cause == GapCause.Deleted) ? Generation : Generation + 1,
+        Gaps = [.. Gaps.Concat(gaps).TakeLast(HistoryCountMax)],
+        CommittedMs = Math.Max(nowMs, CommittedMs + 1),
+    };
+
+    public string ToJson() => JsonSerializer.Serialize(this, Json);
+
+    private static TableProgress Parse(string text)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<TableProgress>(text, Json) is { Version: CurrentVersion } progress
+                ? progress
+                : throw new InvalidDataException($"a newer release has written the table's {Key}");
+        }
+        catch (JsonException e)
+        {
+            throw new InvalidDataException($"the table's {Key} is damaged: {e.Message}", e);
+        }
+    }
+}

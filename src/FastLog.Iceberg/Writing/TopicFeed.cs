@@ -1,0 +1,318 @@
+using FastLog.Client;
+using FastLog.Protocol;
+using FastLog.Records;
+using FastLog.Schemas.Rest;
+using Microsoft.Extensions.Logging;
+
+namespace FastLog.Iceberg.Writing;
+
+/// <summary>
+/// Feeds an appender with the partitions that the group assigns, and commits in time. The group only shares the work:
+/// positions come from the table, so two members that read one partition waste effort and do no harm.
+/// </summary>
+internal sealed class TopicFeed(
+    TableContext context,
+    TableAppender appender,
+    Consumer consumer,
+    AdminClient admin,
+    WriterCondition condition,
+    PacedThreads threads,
+    CancellationToken stopping) : IRebalanceListener
+{
+    // A new table shows rows soon, whatever its interval.
+    private static readonly TimeSpan FirstCommitAfter = TimeSpan.FromSeconds(3);
+
+    // How soon an idle writer notices a rollback, and how often a damaged partition is tried.
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LastCommitTimeMax = TimeSpan.FromSeconds(5);
+
+    private readonly TimeSpan _interval = TimeSpan.FromMilliseconds(context.Definition.CommitIntervalMs);
+    private readonly Guid _topicId = UuidText.Parse(appender.Tables.Progress.TopicId);
+    private readonly HashSet<TopicAndPartition> _damaged = [];
+    private long _committedAt = context.Time.GetTimestamp();
+    private long _checkedAt = context.Time.GetTimestamp();
+    private Task _groupCommit = Task.CompletedTask;
+    private bool _hasCommittedRecords;
+    private bool _hasEnded;
+
+    private bool HasRecords => appender.Advance.Reached.Count > 0;
+
+    private TimeSpan Interval => _hasCommittedRecords ? _interval : Min(_interval, FirstCommitAfter);
+
+    private TimeSpan UntilCommit => Interval - context.Time.GetElapsedTime(_committedAt);
+
+    private ILogger Logger => consumer.Options.Logger;
+
+    /// <summary>Ends only with an exception: it was stopped, or table and topic must be opened again.</summary>
+    public async Task RunAsync()
+    {
+        try
+        {
+            consumer.Subscribe([context.Definition.Topic], this);
+            while (true)
+            {
+                var left = UntilCommit;
+                await ReadForAsync(Min(left > TimeSpan.Zero ? left : Interval, CheckInterval));
+                var isCheckDue = context.Time.GetElapsedTime(_checkedAt) >= CheckInterval;
+                if (HasRecords ? UntilCommit <= TimeSpan.Zero || appender.HasAgingFiles : isCheckDue)
+                {
+                    await CommitAsync();
+                    condition.Recover(WriterActivity.Writing);
+                }
+
+                if (isCheckDue)
+                {
+                    await CheckAsync();
+                }
+            }
+        }
+        catch (KafkaException) when (HasRecords)
+        {
+            // If the topic was deleted, these rows are the only copy.
+            await RetryAsync(appender.CommitAsync);
+            throw;
+        }
+        catch (OperationCanceledException) when (HasRecords)
+        {
+            using var limit = new CancellationTokenSource(LastCommitTimeMax, context.Time);
+            await appender.CommitAsync(limit.Token);
+            throw;
+        }
+        finally
+        {
+            _hasEnded = true;
+            (condition.Progress, condition.Partitions) = (appender.Tables.Progress, []);
+        }
+    }
+
+    // The consumer may call its listener on the pool.
+    public Task OnAssignedAsync(IReadOnlyCollection<TopicAndPartition> partitions)
+    {
+        condition.Partitions = consumer.Assignment;
+        partitions.ToList().ForEach(Seek);
+        // A commit also shows how far the former owner got.
+        return threads.RunAsync(CommitAsync);
+    }
+
+    public Task OnRevokedAsync(IReadOnlyCollection<TopicAndPartition> partitions)
+    {
+        condition.Partitions = [.. condition.Partitions.Except(partitions)];
+        return _hasEnded ? Task.CompletedTask : threads.RunAsync(CommitAsync);
+    }
+
+    private static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
+
+    private async Task ReadForAsync(TimeSpan duration)
+    {
+        // Timers round down to milliseconds.
+        using var due = new CancellationTokenSource(duration + TimeSpan.FromMilliseconds(1), context.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(due.Token, stopping);
+        while (true)
+        {
+            try
+            {
+                using var fetched = await consumer.ReadAsync(either.Token);
+                await AppendAsync(fetched);
+            }
+            catch (OperationCanceledException) when (due.IsCancellationRequested && !stopping.IsCancellationRequested)
+            {
+                return;
+            }
+            catch (KafkaException e) when (e.ErrorCode is ErrorCode.OffsetOutOfRange or ErrorCode.CorruptMessage)
+            {
+                await RelocateAsync(e);
+            }
+
+            // Other tables get their turn, and the thread its rest.
+            await Task.Yield();
+        }
+    }
+
+    private async Task AppendAsync(FetchedRecords fetched)
+    {
+        RequireSameTopic(fetched.TopicId);
+        var partition = new TopicAndPartition(fetched.Topic, fetched.Partition);
+        try
+        {
+            var next = fetched.WantedOffset;
+            while (PositionOf(partition).Offset == next)
+            {
+                if (TryAppendFrom(next, fetched))
+                {
+                    return;
+                }
+
+                next = PositionOf(partition).Offset;
+                await RetryAsync(appender.PrepareAsync);
+            }
+
+            Seek(partition);
+        }
+        catch (KafkaException e) when (e.ErrorCode == ErrorCode.CorruptMessage)
+        {
+            PauseDamaged(partition, e);
+            Seek(partition);
+        }
+        finally
+        {
+            fetched.ReleaseScratch();
+        }
+    }
+
+    private bool TryAppendFrom(long offset, FetchedRecords fetched)
+    {
+        var (partition, leaderEpoch) = (fetched.Partition, fetched.LeaderEpoch);
+        foreach (var record in fetched)
+        {
+            if (record.Offset >= offset && !appender.TryAppend(partition, leaderEpoch, record))
+            {
+                return false;
+            }
+        }
+
+        // Markers, aborted records and compaction leave offsets without rows.
+        appender.Advance.Reached[partition] = new Position(fetched.NextOffset, leaderEpoch);
+        appender.Advance.ReadBytes += fetched.SizeInBytes;
+        return true;
+    }
+
+    /// <summary>Moves the partitions whose positions are no longer in their logs, and records the gaps.</summary>
+    private async Task RelocateAsync(KafkaException failure)
+    {
+        var failed = consumer.FailedPartitions();
+        if (failed.Count == 0)
+        {
+            return;
+        }
+
+        var (starts, ends) = (await ListAsync(StartPosition.Earliest), await ListAsync(StartPosition.Latest));
+        await RequireSameTopicAsync();
+        foreach (var (partition, truncation) in failed)
+        {
+            var offset = PositionOf(partition).Offset;
+            var target = truncation is { } end && consumer.Position(partition) == offset
+                ? new Position(end.Offset, end.LeaderEpoch)
+                : new Position(Math.Max(starts[partition].Offset, Math.Min(offset, ends[partition].Offset)));
+            if (target.Offset != offset)
+            {
+                var gap = appender.Advance.Jump(partition.Partition, target, context.NowMs);
+                Logger.LogWarning("table {Table}: {Gap}", condition.Table, gap);
+            }
+            else if (consumer.Position(partition) == offset)
+            {
+                PauseDamaged(partition, failure);
+            }
+
+            Seek(partition);
+        }
+
+        Task<IReadOnlyDictionary<TopicAndPartition, FoundOffset>> ListAsync(StartPosition place) =>
+            admin.ListOffsetsAsync(
+                [.. failed.Keys.Select(name => KeyValuePair.Create(name, place))], cancellationToken: stopping);
+    }
+
+    /// <summary>Nothing is skipped, since a replica may repair the log. The other partitions go on.</summary>
+    private void PauseDamaged(TopicAndPartition partition, KafkaException failure)
+    {
+        condition.Fail(WriterActivity.Reading, failure);
+        _damaged.Add(partition);
+        consumer.Pause(partition);
+    }
+
+    private async Task CheckAsync()
+    {
+        _checkedAt = context.Time.GetTimestamp();
+        await RequireSameTopicAsync();
+        if (_damaged.Count == 0)
+        {
+            condition.Recover(WriterActivity.Reading);
+        }
+
+        foreach (var partition in _damaged.Intersect(consumer.Assignment))
+        {
+            consumer.Resume(partition);
+        }
+
+        _damaged.Clear();
+    }
+
+    private async Task CommitAsync()
+    {
+        _hasCommittedRecords |= HasRecords;
+        await RetryAsync(appender.CommitAsync);
+        _committedAt = context.Time.GetTimestamp();
+        Align();
+        _groupCommit = CommitToGroupAsync(_groupCommit, appender.Tables.Progress);
+    }
+
+    /// <summary>Only tools that show a group's lag read these offsets, so the table does not wait for them.</summary>
+    private async Task CommitToGroupAsync(Task previous, TableProgress progress)
+    {
+        await previous;
+        if (!ReferenceEquals(progress, appender.Tables.Progress))
+        {
+            return;
+        }
+
+        try
+        {
+            await consumer.CommitOnceAsync(consumer.Assignment.ToDictionary(
+                name => name, name => new OffsetAndMetadata(progress.PositionOf(name.Partition).Offset)));
+        }
+        catch (Exception e) when (e is KafkaException or OperationCanceledException or ObjectDisposedException)
+        {
+            Logger.LogDebug("table {Table}: the group's offsets lag: {Reason}", condition.Table, e.Message);
+        }
+    }
+
+    /// <summary>Keeps the rows while store, catalog or registry fail.</summary>
+    private async Task RetryAsync(Func<CancellationToken, Task> step)
+    {
+        for (var hasFailed = false; ; hasFailed = true)
+        {
+            try
+            {
+                await step(stopping);
+                condition.Progress = appender.Tables.Progress;
+                if (hasFailed)
+                {
+                    condition.Recover(WriterActivity.Writing);
+                }
+
+                return;
+            }
+            catch (Exception e) when (e is IOException or SchemaRegistryException)
+            {
+                await condition.BackOffAsync(e, stopping);
+            }
+        }
+    }
+
+    private void Align()
+    {
+        foreach (var partition in consumer.Assignment.Where(name => consumer.Position(name) != PositionOf(name).Offset))
+        {
+            Seek(partition);
+        }
+    }
+
+    private void Seek(TopicAndPartition partition)
+    {
+        var (offset, leaderEpoch) = PositionOf(partition);
+        consumer.SeekTo(partition, new OffsetAndMetadata(offset, leaderEpoch));
+    }
+
+    private Position PositionOf(TopicAndPartition partition) => appender.Advance.PositionOf(partition.Partition);
+
+    private async Task RequireSameTopicAsync() =>
+        RequireSameTopic((await admin.DescribeTopicAsync(context.Definition.Topic, stopping)).Id);
+
+    private void RequireSameTopic(Guid id)
+    {
+        if (id != _topicId)
+        {
+            throw new KafkaException(
+                ErrorCode.UnknownTopicId, $"topic {context.Definition.Topic} was deleted and created again");
+        }
+    }
+}

@@ -1,0 +1,78 @@
+using System.Collections.Concurrent;
+using FastLog.Client;
+using FastLog.Iceberg.Status;
+using FastLog.Schemas.Rest;
+using Microsoft.Extensions.Logging;
+
+namespace FastLog.Iceberg.Writing;
+
+/// <summary>The activities of a writer, which fail and recover independently; the gravest first.</summary>
+internal enum WriterActivity
+{
+    Writing,
+    Reading,
+    Upkeep,
+}
+
+/// <summary>How a table's writer is doing, for its status, health and metrics. Thread-safe.</summary>
+internal sealed class WriterCondition(TableContext context, ILogger logger)
+{
+    private const int ErrorCharsMax = 1_000;
+
+    private static readonly RetryBackoff Backoff = new(FirstMs: 200, LongestMs: 30_000);
+
+    private readonly ConcurrentDictionary<WriterActivity, string> _errors = new();
+    private int _failures;
+
+    public string Table => context.Definition.Name;
+
+    public string? Location { get; set; }
+
+    public TableProgress? Progress { get; set; }
+
+    /// <summary>Those that the group has given this writer.</summary>
+    public IReadOnlyCollection<TopicAndPartition> Partitions { get; set; } = [];
+
+    public Backlog? Backlog { get; set; }
+
+    public string? Error => _errors.ToArray().OrderBy(error => error.Key).FirstOrDefault().Value;
+
+    public int GapsCount => TableReport.Recent(Progress?.Gaps ?? [], context.NowMs).Count;
+
+    public IEnumerable<string> Problems =>
+        TableReport.ProblemsOf(Error, Progress?.Gaps ?? [], Backlog?.RetentionWarning, context.NowMs);
+
+    public void Fail(WriterActivity activity, Exception failure)
+    {
+        var text = activity == WriterActivity.Upkeep ? $"upkeep fails: {failure.Message}" : failure.Message;
+        text = text[..Math.Min(text.Length, ErrorCharsMax)];
+        context.Metrics.CountError(Table);
+        if (_errors.GetValueOrDefault(activity) != text)
+        {
+            var isExpected =
+                failure is IOException or InvalidDataException or KafkaException or SchemaRegistryException;
+            logger.LogWarning(isExpected ? null : failure, "table {Table} will try again: {Error}", Table, text);
+            _errors[activity] = text;
+        }
+    }
+
+    /// <summary>Reports that writing has failed, and waits the longer the more often it has.</summary>
+    public Task BackOffAsync(Exception failure, CancellationToken cancellationToken)
+    {
+        Fail(WriterActivity.Writing, failure);
+        return Task.Delay(Backoff.After(++_failures), context.Time, cancellationToken);
+    }
+
+    public void Recover(WriterActivity activity)
+    {
+        if (activity == WriterActivity.Writing)
+        {
+            _failures = 0;
+        }
+
+        if (_errors.TryRemove(activity, out var text))
+        {
+            logger.LogInformation("table {Table} has recovered from: {Error}", Table, text);
+        }
+    }
+}
