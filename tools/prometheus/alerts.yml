@@ -369,7 +369,7 @@ groups:
           runbook: iceberg.md#when-a-table-stops
 
       - alert: FastLogTableGap
-        expr: max by (job, table) (delta(fastlog_table_gaps[1h])) > 0
+        expr: max by (job, table) (fastlog_table_gaps) > 0
         labels:
           severity: warning
         annotations:

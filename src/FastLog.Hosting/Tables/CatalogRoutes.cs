@@ -1,6 +1,9 @@
 using System.Text.Json.Nodes;
 using FastLog.Broker.Authorization;
+using FastLog.Client;
 using FastLog.Iceberg.Catalogs;
+using FastLog.Iceberg.Format;
+using FastLog.Iceberg.Writing;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Hosting.Tables;
@@ -56,7 +59,7 @@ internal sealed class CatalogRoutes(string ownNamespace, OwnCatalog? catalog, Ht
         return new JsonObject
         {
             ["metadata-location"] = table.MetadataLocation,
-            ["metadata"] = JsonNode.Parse(table.Json.Span),
+            ["metadata"] = JsonNode.Parse(table.Json.Span, documentOptions: new() { MaxDepth = JsonMembers.DepthMax }),
             ["config"] = new JsonObject(),
         };
     }
@@ -74,9 +77,10 @@ internal sealed class CatalogRoutes(string ownNamespace, OwnCatalog? catalog, Ht
                     tables.Add(new JsonObject { ["namespace"] = Levels(), ["name"] = name });
                 }
             }
-            catch (Exception e) when (e is FileNotFoundException or InvalidDataException or CatalogException)
+            catch (IOException e)
+                when (e is FileNotFoundException or CatalogException { InnerException: not KafkaException })
             {
-                // One damaged table must not hide the others.
+                // One damaged table must not hide the others. An outage fails the whole list.
                 log.LogWarning("The catalog cannot list the table {Table}: {Reason}", name, e.Message);
             }
         }
@@ -88,7 +92,7 @@ internal sealed class CatalogRoutes(string ownNamespace, OwnCatalog? catalog, Ht
     private async Task<StoredTable?> FindAsync(string name, bool isAsked, CancellationToken cancellation) =>
         catalog is not null && await catalog.ReadAsync(name, cancellation) is { } table
         && (user is null
-            || (table.Metadata.Properties.TryGetValue("fastlog.topic", out var topic)
+            || (table.Metadata.Properties.TryGetValue(Envelope.TopicProperty, out var topic)
                 && user.MayReadTableOf(topic, isAsked)))
             ? table
             : null;
