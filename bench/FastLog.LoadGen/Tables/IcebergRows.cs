@@ -49,7 +49,7 @@ internal static class IcebergRows
 
         async Task<LoadResult> BesideTableAsync(string topic)
         {
-            var table = await stand.CreateTableAsync(topic, commitSeconds: 1);
+            var table = await stand.CreateTableAsync(topic, commitMs: 1000);
             var start = topic == LiveTopic ? producedCount : 1;
             await stand.UntilAsync("the table is written", async () => await stand.PositionAsync(table) >= start);
             var result = await MeasureAsync();
@@ -73,7 +73,7 @@ internal static class IcebergRows
         for (var run = 0; run < options.RunsCount; run++)
         {
             var before = worker.TotalProcessorTime;
-            var table = await stand.CreateTableAsync(TableStand.Orders, commitSeconds: 5);
+            var table = await stand.CreateTableAsync(TableStand.Orders, commitMs: 5000);
             share.Add((double)await stand.UntilCompleteAsync(table) / stand.OrdersBytes);
             rate.Add(stand.OrdersBytes / 1e6 / (worker.TotalProcessorTime - before).TotalSeconds);
             await stand.DeleteTableAsync(table);

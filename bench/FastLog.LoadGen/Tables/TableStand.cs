@@ -65,14 +65,14 @@ internal sealed class TableStand(FiguresOptions options, CancellationToken cance
     }
 
     /// <summary>Returns the new table's name.</summary>
-    public async Task<string> CreateTableAsync(string topic, int commitSeconds)
+    public async Task<string> CreateTableAsync(string topic, int commitMs)
     {
         var (name, values) = ($"table_{++_tablesCount}", topic == Orders ? "schema" : "bytes");
-        await CommandAsync("create", topic, "--name", name, "--values", values, $"--commit-interval={commitSeconds}s");
+        await CommandAsync("create", topic, "--name", name, "--values", values, $"--commit-interval-ms={commitMs}");
         return name;
     }
 
-    public Task DeleteTableAsync(string table) => CommandAsync("delete", table, "--yes");
+    public Task DeleteTableAsync(string table) => CommandAsync("delete", table);
 
     /// <summary>How many records the table's writers have committed.</summary>
     public async Task<long> PositionAsync(string table) =>

@@ -17,10 +17,9 @@ public abstract class EngineTests(string engine)
     {
         await using var seaweed = await SeaweedServer.StartAsync();
         await using var run = new TableRun(_scripts, seaweed.CatalogUrl);
-        await run.StartAsync("iceberg.writer.enable=false");
-        run.StartWorker([$"iceberg.catalog.url={seaweed.CatalogUrl}", .. seaweed.Settings]);
+        await run.StartAsync([$"iceberg.catalog.url={seaweed.CatalogUrl}", .. seaweed.Settings]);
 
-        await EvolveAndKillAsync(run, _ => run.KillAndRestartWorkerAsync());
+        await EvolveAndKillAsync(run, _ => run.KillAndRestartBrokerAsync());
 
         await run.CheckAsync(seaweed.EngineProperties);
     }

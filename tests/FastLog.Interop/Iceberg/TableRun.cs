@@ -38,7 +38,7 @@ internal sealed class TableRun(LakeScripts scripts, string? catalogUrl = null) :
         [
             $"http.listeners={_httpUrl}", $"schema.registry.listeners={_registryUrl}", "log.retention.ms=-1",
             "offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1", ScratchDirectory.SmallJournal,
-            .. settings,
+            "group.initial.rebalance.delay.ms=0", .. settings,
         ]);
         await using var admin = new AdminClient(new ClientOptions { BootstrapServers = Servers });
         await Task.WhenAll(Topics.Select(topic => admin.CreateTopicAsync(new NewTopic(topic, 3))));
@@ -55,7 +55,7 @@ internal sealed class TableRun(LakeScripts scripts, string? catalogUrl = null) :
             var values = topic == "raw" ? "bytes" : "schema";
             await ExternalProgram.SucceedAsync(
                 TestRunPaths.Server,
-                ["table", "create", topic, "--values", values, "--commit-interval", "1s", "-b", Servers]);
+                ["table", "create", topic, "--values", values, "--commit-interval-ms", "200", "-b", Servers]);
         }
     }
 
