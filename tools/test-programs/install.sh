@@ -131,23 +131,15 @@ from_conda() {
   return 1
 }
 
-# from_pip NAME REQUIREMENT...: installs into artifacts/NAME, for the Python that has Confluent's serializers.
-from_pip() {
-  local folder=artifacts/$1 python=${FASTLOG_TEST_PYTHON:-artifacts/python/bin/python}
-  [ -d "$folder" ] && return
-  has "$python" || return
-  echo "Installing with pip into $folder: ${*:2}"
-  rm -rf "$folder.partial"
-  PIP_ROOT_USER_ACTION=ignore "$python" -m pip install -q --disable-pip-version-check --no-compile --no-warn-conflicts \
-    --only-binary :all: --target "$folder.partial" "${@:2}" </dev/null && mv "$folder.partial" "$folder"
-}
-
 install_table_readers() {
-  [ -n "${FASTLOG_TEST_WEED:-}" ] || from_conda weed seaweedfs=4.18 ||
-    echo "Iceberg tables are not tested against SeaweedFS: it needs micromamba, or weed's path in FASTLOG_TEST_WEED."
-  from_pip pyiceberg pyiceberg==0.12.0 pyarrow==26.0.1 || echo "PyIceberg stays missing, and its tests are skipped."
-  [ "${FASTLOG_TEST_CLICKHOUSE:-}" != 1 ] || from_pip clickhouse chdb==4.4.0 chdb-core==26.9.0 pyarrow==26.0.1 ||
-    echo "ClickHouse stays missing, and its tests are skipped."
+  from_conda weed seaweedfs=4.18 || echo "Iceberg tables are not tested against SeaweedFS: it needs micromamba."
+  from_conda pyiceberg pyiceberg=0.11.1 pyarrow python-confluent-kafka fastavro jsonschema protobuf \
+    googleapis-common-protos httpx authlib attrs orjson ||
+    echo "No engine reads the Iceberg tables: that needs micromamba."
+  [ "${FASTLOG_TEST_CLICKHOUSE:-}" = 1 ] && [ ! -d artifacts/clickhouse/node_modules/chdb ] && has_node || return 0
+  echo "Installing chdb with npm into artifacts/clickhouse"
+  npm install --prefix artifacts/clickhouse --ignore-scripts --loglevel=error --no-audit --no-fund chdb@3.4.0 \
+    </dev/null >/dev/null || echo "ClickHouse stays missing, and its tests are skipped."
 }
 
 install_node() {

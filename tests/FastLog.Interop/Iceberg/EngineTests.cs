@@ -10,8 +10,6 @@ public abstract class EngineTests(string engine)
 
     private readonly LakeScripts _scripts = new(engine);
 
-    static EngineTests() => Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
-
     [Fact]
     public async Task Reads_every_record_once_through_the_catalog_of_SeaweedFS()
     {

@@ -14,8 +14,7 @@ internal sealed class SeaweedServer : IAsyncDisposable
     private const string KeyId = "made-up-key-id";
     private const string Secret = "made-up-secret";
 
-    private static readonly string Program = Environment.GetEnvironmentVariable("FASTLOG_TEST_WEED")
-        ?? Path.Combine(TestRunPaths.Repository, "artifacts", "weed", "bin", "weed");
+    private static readonly string Program = Path.Combine(TestRunPaths.Repository, "artifacts", "weed", "bin", "weed");
 
     private static readonly string[] PortFlags =
     [
@@ -32,7 +31,8 @@ internal sealed class SeaweedServer : IAsyncDisposable
         [
             "-logtostderr", "server", $"-dir={_data.Path}", "-ip=127.0.0.1", "-ip.bind=127.0.0.1",
             "-master.telemetry=false", "-master.peers=none", "-master.volumeSizeLimitMB=64", "-volume.max=64",
-            "-volume.minFreeSpace=0", "-s3", .. _ports.Select(port => $"-{port.Key}={port.Value}"),
+            "-volume.minFreeSpace=0", "-s3", $"-s3.localSocket={_data.Path}/s3.sock",
+            $"-filer.localSocket={_data.Path}/filer.sock", .. _ports.Select(port => $"-{port.Key}={port.Value}"),
         ],
         _ => { },
         Variables);
@@ -69,9 +69,7 @@ internal sealed class SeaweedServer : IAsyncDisposable
 
     public static async Task<SeaweedServer> StartAsync()
     {
-        Needs.That(
-            File.Exists(Program),
-            "SeaweedFS is missing. Install micromamba and run tools/test.sh, or set FASTLOG_TEST_WEED to its path.");
+        Needs.That(File.Exists(Program), "SeaweedFS is missing. Install micromamba and run tools/test.sh.");
         var server = new SeaweedServer();
         try
         {

@@ -1,7 +1,13 @@
-"""The engines that read the tables. Each imports its library itself, because only one may be installed."""
+"""The engines that read the tables."""
 import base64
 import datetime
 import functools
+import pathlib
+import subprocess
+
+import pyarrow
+from pyiceberg.catalog.rest import RestCatalog
+from pyiceberg.expressions import EqualTo, Or
 
 NAMESPACE = "fastlog"
 
@@ -23,8 +29,6 @@ class PyIceberg:
     comparable = staticmethod(comparable)
 
     def __init__(self, properties):
-        from pyiceberg.catalog.rest import RestCatalog
-
         self.catalog = RestCatalog("lake", **properties)
         self.table = functools.cache(lambda name: self.catalog.load_table((NAMESPACE, name)))
 
@@ -35,8 +39,6 @@ class PyIceberg:
         return self.table(table).scan().to_arrow().to_pylist()
 
     def places(self, table, column, values):
-        from pyiceberg.expressions import EqualTo, Or
-
         wanted = Or(*(EqualTo(column, value) for value in values))
         return self.table(table).scan(wanted, ("kafka_partition", "kafka_offset")).to_arrow().to_pylist()
 
@@ -46,8 +48,6 @@ class PyIceberg:
 
 class ClickHouse:
     def __init__(self, properties):
-        from chdb.session import Session
-
         arguments = [properties["uri"]]
         settings = "catalog_type = 'rest', warehouse = 'warehouse', vended_credentials = false"
         if "s3.endpoint" in properties:
@@ -56,10 +56,10 @@ class ClickHouse:
         if "auth" in properties:
             login = "{username}:{password}".format_map(properties["auth"]["basic"])
             settings += f", auth_header = 'Authorization: Basic {base64.b64encode(login.encode()).decode()}'"
-        self.session = Session()
-        self.session.query(f"""
-            SET allow_experimental_database_iceberg = 1, output_format_arrow_string_as_string = 0;
-            CREATE DATABASE lake ENGINE = DataLakeCatalog({", ".join(map(repr, arguments))}) SETTINGS {settings}""")
+        script = pathlib.Path(__file__).with_name("clickhouse.js")
+        self.session = subprocess.Popen(["node", script], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        self.query("SET allow_experimental_database_iceberg = 1, output_format_arrow_string_as_string = 0")
+        self.query(f"CREATE DATABASE lake ENGINE = DataLakeCatalog({str(arguments)[1:-1]}) SETTINGS {settings}")
 
     @staticmethod
     def comparable(row):
@@ -88,6 +88,8 @@ class ClickHouse:
         return opened() - before
 
     def query(self, sql):
-        import pyarrow
-
-        return pyarrow.ipc.open_file(self.session.query(sql, "Arrow").bytes()).read_all().to_pylist()
+        print(sql, file=self.session.stdin, flush=True)
+        line = self.session.stdout.readline()
+        assert line, f"ClickHouse failed at: {sql}"
+        result = base64.b64decode(line)
+        return pyarrow.ipc.open_file(result).read_all().to_pylist() if result else []
