@@ -8,6 +8,7 @@ using FastLog.Iceberg.State;
 using FastLog.Network;
 using FastLog.Schemas;
 using FastLog.Schemas.Rest;
+using FastLog.Security;
 using FastLog.Security.Authorization;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -59,7 +59,7 @@ internal static class LakeChecks
         catch (Exception e) when (e is IOException or ConfigException)
         {
             return HealthCheck.Failed(
-                CatalogName, e.Message, $"Check that the catalog runs, and the {RestCatalogConfig.Prefix}* keys.");
+                CatalogName, e.Message, "Check that the catalog runs, and the iceberg.catalog.* keys.");
         }
     }
 }
