@@ -3,6 +3,8 @@ using FastLog.Iceberg.Format;
 namespace FastLog.Iceberg.Catalogs;
 
 /// <summary>The tables of one namespace. Every failure is an <see cref="IOException"/>. Thread-safe.</summary>
+/// <remarks>Metadata can take megabytes, so a catalog parses and prints it in the caller's synchronization context.
+/// That keeps the work within a worker's CPU limit.</remarks>
 internal interface ICatalog
 {
     /// <summary>Null when there is no such table.</summary>

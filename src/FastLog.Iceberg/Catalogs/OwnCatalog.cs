@@ -25,19 +25,19 @@ internal sealed class OwnCatalog(TableLedger ledger, ITableFiles files, string f
     private readonly ConcurrentDictionary<string, StoredTable> _cached = new();
 
     public async Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellation) =>
-        [.. (await ReadLedgerAsync(cancellation).ConfigureAwait(false)).StoredTables];
+        [.. (await ReadLedgerAsync(cancellation)).StoredTables];
 
     public async Task<StoredTable?> ReadAsync(string name, CancellationToken cancellation) =>
-        (await ReadLedgerAsync(cancellation).ConfigureAwait(false)).PointerOf(name) is { } pointer
-            ? await FollowAsync(pointer, cancellation).ConfigureAwait(false)
+        (await ReadLedgerAsync(cancellation)).PointerOf(name) is { } pointer
+            ? await FollowAsync(pointer, cancellation)
             : null;
 
     public async Task<TableMetadata?> LoadAsync(string name, CancellationToken cancellation) =>
-        (await ReadAsync(name, cancellation).ConfigureAwait(false))?.Metadata;
+        (await ReadAsync(name, cancellation))?.Metadata;
 
     public async Task<TableMetadata> CreateAsync(string name, NewTable table, CancellationToken cancellation)
     {
-        if (await LoadAsync(name, cancellation).ConfigureAwait(false) is { } existing)
+        if (await LoadAsync(name, cancellation) is { } existing)
         {
             return existing;
         }
@@ -46,27 +46,27 @@ internal sealed class OwnCatalog(TableLedger ledger, ITableFiles files, string f
         {
             var uuid = Guid.NewGuid();
             var first = table.ToMetadata(uuid, LocationOf(name, uuid), time.GetUtcNow().ToUnixTimeMilliseconds());
-            return await PublishAsync(name, first, previous: null, cancellation).ConfigureAwait(false);
+            return await PublishAsync(name, first, previous: null, cancellation);
         }
         catch (CatalogException e) when (e is CommitConflictException or CommitUnknownException)
         {
-            return await LoadAsync(name, cancellation).ConfigureAwait(false)
+            return await LoadAsync(name, cancellation)
                 ?? throw new CatalogException(e.Message, e);
         }
     }
 
     public async Task<TableMetadata> CommitAsync(string name, TableChange change, CancellationToken cancellation)
     {
-        var pointer = (await ReadLedgerAsync(cancellation).ConfigureAwait(false)).PointerOf(name)
+        var pointer = (await ReadLedgerAsync(cancellation)).PointerOf(name)
             ?? throw new CatalogException($"Table {name} does not exist.");
-        var table = (await FollowAsync(pointer, cancellation).ConfigureAwait(false)).Metadata;
+        var table = (await FollowAsync(pointer, cancellation)).Metadata;
         if (change.FindConflict(table) is { } conflict)
         {
             throw new CommitConflictException($"Table {name} has changed: {conflict}");
         }
 
         var next = change.ApplyTo(table, time.GetUtcNow().ToUnixTimeMilliseconds());
-        return await PublishAsync(name, next, pointer, cancellation).ConfigureAwait(false);
+        return await PublishAsync(name, next, pointer, cancellation);
     }
 
     private static TableMetadata Parse(string location, byte[] json)
@@ -87,7 +87,7 @@ internal sealed class OwnCatalog(TableLedger ledger, ITableFiles files, string f
     {
         try
         {
-            return await ledger.ReadAsync(cancellation).ConfigureAwait(false);
+            return await ledger.ReadAsync(cancellation);
         }
         catch (KafkaException e)
         {
@@ -118,7 +118,7 @@ internal sealed class OwnCatalog(TableLedger ledger, ITableFiles files, string f
                 + $"need the {IcebergConfig.WarehouseKey} and the namespace with which the table was created.");
         }
 
-        var json = await files.ReadAsync(location, cancellation).ConfigureAwait(false);
+        var json = await files.ReadAsync(location, cancellation);
         var table = Parse(location, json);
         if (table.Location != LocationOf(name, table.Uuid) || !FileLocation.IsInside(location, table.Location))
         {
@@ -134,19 +134,19 @@ internal sealed class OwnCatalog(TableLedger ledger, ITableFiles files, string f
         var version = previous is null ? 0 : previous.Version + 1;
         var location = TablePaths.NewMetadataFile(table, version, time.GetUtcNow());
         var stored = new StoredTable(location, table.ToBytes(), table with { MetadataLocation = location });
-        await files.WriteAsync(location, stored.Json, cancellation).ConfigureAwait(false);
+        await files.WriteAsync(location, stored.Json, cancellation);
 
         var proposal = new TablePointer(name, version, Guid.NewGuid(), location)
         {
             Parent = previous?.Nonce ?? Guid.Empty,
         };
-        switch (await SwapAsync(proposal, cancellation).ConfigureAwait(false))
+        switch (await SwapAsync(proposal, cancellation))
         {
             case SwapOutcome.Won:
                 _cached[name] = stored;
                 return stored.Metadata;
             case SwapOutcome.Lost:
-                await DiscardAsync(location, cancellation).ConfigureAwait(false);
+                await DiscardAsync(location, cancellation);
                 throw new CommitConflictException($"Another writer has committed version {version} of table {name}.");
             default:
                 throw new CommitUnknownException($"The catalog does not show who committed version {version}.");
@@ -157,7 +157,7 @@ internal sealed class OwnCatalog(TableLedger ledger, ITableFiles files, string f
     {
         try
         {
-            return await ledger.SwapAsync(proposal, cancellation).ConfigureAwait(false);
+            return await ledger.SwapAsync(proposal, cancellation);
         }
         catch (KafkaException e)
         {
@@ -170,7 +170,7 @@ internal sealed class OwnCatalog(TableLedger ledger, ITableFiles files, string f
     {
         try
         {
-            await files.DeleteAsync([location], cancellation).ConfigureAwait(false);
+            await files.DeleteAsync([location], cancellation);
         }
         catch (IOException)
         {

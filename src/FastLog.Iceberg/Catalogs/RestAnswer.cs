@@ -27,8 +27,8 @@ internal sealed record RestAnswer(HttpStatusCode? Status, JsonObject? Body, stri
         var server = request.RequestUri!.Authority;
         try
         {
-            using var response = await http.SendAsync(request, cancellation).ConfigureAwait(false);
-            var body = Parse(await response.Content.ReadAsByteArrayAsync(cancellation).ConfigureAwait(false));
+            using var response = await http.SendAsync(request, cancellation);
+            var body = Parse(await response.Content.ReadAsByteArrayAsync(cancellation));
             var message = MessageOf(body, request.Headers.Authorization?.Parameter);
             return new(response.StatusCode, body, $"{server} answered {(int)response.StatusCode}{message}");
         }

@@ -18,29 +18,29 @@ internal sealed class RestCatalog(RestConnection connection, string? warehouse, 
 
     public async Task<TableMetadata?> LoadAsync(string name, CancellationToken cancellation)
     {
-        var answer = await SendAsync(RouteOf(name), body: null, cancellation).ConfigureAwait(false);
+        var answer = await SendAsync(RouteOf(name), body: null, cancellation);
         return answer.Status == HttpStatusCode.NotFound ? null : TableOf(answer, $"Loading table {name}");
     }
 
     public async Task<TableMetadata> CreateAsync(string name, NewTable table, CancellationToken cancellation)
     {
         // Looking first spares a writer the right to create what exists.
-        if (await LoadAsync(name, cancellation).ConfigureAwait(false) is { } existing)
+        if (await LoadAsync(name, cancellation) is { } existing)
         {
             return existing;
         }
 
-        await CreateNamespaceAsync(cancellation).ConfigureAwait(false);
+        await CreateNamespaceAsync(cancellation);
         var body = table.ToJson(name, folder is null ? null : $"{folder}/{name}");
-        var answer = await SendAsync($"{_namespaceRoute}/tables", body, cancellation).ConfigureAwait(false);
-        return await LoadAsync(name, cancellation).ConfigureAwait(false) ?? TableOf(answer, $"Creating table {name}");
+        var answer = await SendAsync($"{_namespaceRoute}/tables", body, cancellation);
+        return await LoadAsync(name, cancellation) ?? TableOf(answer, $"Creating table {name}");
     }
 
     public async Task<TableMetadata> CommitAsync(string name, TableChange change, CancellationToken cancellation)
     {
         var body = change.ToJson();
         body["identifier"] = new JsonObject { ["namespace"] = new JsonArray(namespaceName), ["name"] = name };
-        var answer = await SendAsync(RouteOf(name), body, cancellation).ConfigureAwait(false);
+        var answer = await SendAsync(RouteOf(name), body, cancellation);
         try
         {
             return answer.Status == HttpStatusCode.Conflict
@@ -77,14 +77,14 @@ internal sealed class RestCatalog(RestConnection connection, string? warehouse, 
 
     private async Task CreateNamespaceAsync(CancellationToken cancellation)
     {
-        var found = await SendAsync(_namespaceRoute, body: null, cancellation).ConfigureAwait(false);
+        var found = await SendAsync(_namespaceRoute, body: null, cancellation);
         if (found.Status != HttpStatusCode.NotFound)
         {
             return;
         }
 
         var body = new JsonObject { ["namespace"] = new JsonArray(namespaceName), ["properties"] = new JsonObject() };
-        var answer = await SendAsync("namespaces", body, cancellation).ConfigureAwait(false);
+        var answer = await SendAsync("namespaces", body, cancellation);
         if (!answer.IsSuccess && answer.Status != HttpStatusCode.Conflict)
         {
             throw new CatalogException($"Creating namespace {namespaceName} failed: {answer.Problem}.");
@@ -93,15 +93,15 @@ internal sealed class RestCatalog(RestConnection connection, string? warehouse, 
 
     private async Task<RestAnswer> SendAsync(string route, JsonObject? body, CancellationToken cancellation)
     {
-        var prefix = _prefix ??= await ReadPrefixAsync(cancellation).ConfigureAwait(false);
-        return await connection.SendAsync(prefix + route, body, cancellation).ConfigureAwait(false);
+        var prefix = _prefix ??= await ReadPrefixAsync(cancellation);
+        return await connection.SendAsync(prefix + route, body, cancellation);
     }
 
     // The prefix comes encoded, and may have slashes. Other settings are ignored: they could redirect credentials.
     private async Task<string> ReadPrefixAsync(CancellationToken cancellation)
     {
         var query = warehouse is null ? "" : $"?warehouse={Uri.EscapeDataString(warehouse)}";
-        var answer = await connection.SendAsync($"config{query}", body: null, cancellation).ConfigureAwait(false);
+        var answer = await connection.SendAsync($"config{query}", body: null, cancellation);
         if (!answer.IsSuccess || answer.Body is null)
         {
             var problem = answer.IsSuccess ? "the answer is not JSON" : answer.Problem;

@@ -42,10 +42,10 @@ internal sealed class RestConnection : IDisposable
     {
         for (var attempt = 0; ; attempt++)
         {
-            var answer = await SendOnceAsync(route, body, cancellation).ConfigureAwait(false);
+            var answer = await SendOnceAsync(route, body, cancellation);
             if (answer.IsLoginRefused && _login.TryRenew())
             {
-                answer = await SendOnceAsync(route, body, cancellation).ConfigureAwait(false);
+                answer = await SendOnceAsync(route, body, cancellation);
             }
 
             if (answer.IsLoginRefused)
@@ -61,7 +61,7 @@ internal sealed class RestConnection : IDisposable
             }
 
             var pause = TimeSpan.FromMilliseconds(FirstPauseMs << attempt);
-            await Task.Delay(pause, _time, cancellation).ConfigureAwait(false);
+            await Task.Delay(pause, _time, cancellation);
         }
     }
 
@@ -92,7 +92,7 @@ internal sealed class RestConnection : IDisposable
             request.Content = new StringContent(body.ToJsonString(), new MediaTypeHeaderValue(JsonType));
         }
 
-        await _login.AddToAsync(request, cancellation).ConfigureAwait(false);
-        return await RestAnswer.ReceiveAsync(_http, request, cancellation).ConfigureAwait(false);
+        await _login.AddToAsync(request, cancellation);
+        return await RestAnswer.ReceiveAsync(_http, request, cancellation);
     }
 }
