@@ -44,7 +44,7 @@ internal static class ParquetSchema
             children = [Group(name, Repetition.Repeated, children, null, NoId)];
         }
 
-        return Group(field.Name, repetition, children, annotation, field.Id);
+        return Group(field.Name, repetition, children, field.Type is StructType ? null : annotation, field.Id);
     }
 
     private static GroupNode Group(string name, Repetition repetition, Node[] children, LogicalType? annotation, int id)
