@@ -19,7 +19,8 @@ public sealed class HostedTablesTests : IDisposable
 {
     private const string TableList = "iceberg/v1/namespaces/fastlog/tables";
     private const string Orders = $"{TableList}/orders";
-    private const string PlainModule = "org.apache.kafka.common.security.plain.PlainLoginModule required";
+    private const string AdminLogin =
+        "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"admin\" password=\"a\"";
 
     private static readonly string[] Secured =
     [
@@ -27,7 +28,7 @@ public sealed class HostedTablesTests : IDisposable
         "security.inter.broker.protocol=SASL_PLAINTEXT",
         "sasl.enabled.mechanisms=PLAIN",
         "sasl.mechanism.inter.broker.protocol=PLAIN",
-        $"""listener.name.sasl_plaintext.plain.sasl.jaas.config={PlainModule} user_admin="a" user_bob="b";""",
+        $"""listener.name.sasl_plaintext.plain.sasl.jaas.config={AdminLogin} user_admin="a" user_bob="b";""",
         "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
         "super.users=User:admin",
     ];
@@ -72,7 +73,7 @@ public sealed class HostedTablesTests : IDisposable
             {
                 ["security.protocol"] = "SASL_PLAINTEXT",
                 ["sasl.mechanism"] = "PLAIN",
-                ["sasl.jaas.config"] = $"""{PlainModule} username="admin" password="a";""",
+                ["sasl.jaas.config"] = $"{AdminLogin};",
             }),
         };
 
