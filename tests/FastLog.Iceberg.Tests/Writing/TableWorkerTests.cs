@@ -6,6 +6,7 @@ using FastLog.Iceberg.State;
 using FastLog.Iceberg.Status;
 using FastLog.Iceberg.Tests.Columns;
 using FastLog.Iceberg.Writing;
+using FastLog.Records;
 using FastLog.Testing;
 
 namespace FastLog.Iceberg.Tests.Writing;
@@ -121,6 +122,29 @@ public sealed class TableWorkerTests : IAsyncLifetime
         var after = await ReportAsync(report => report is { Rows: 3, State: TableState.Running });
         Assert.Equal(GapCause.TopicReplaced, Assert.Single(after.Gaps).Cause);
         Assert.Equal([(0, 0L), (0, 0L), (0, 1L)], await _lake.PlacesAsync());
+    }
+
+    [Fact]
+    public async Task Records_that_took_the_offsets_of_lost_ones_are_not_skipped()
+    {
+        await ProduceAsync(1);
+        var clusterId = (await _admin.DescribeClusterAsync(Token)).ClusterId!;
+        var topic = await _admin.DescribeTopicAsync(Topic, Token);
+        await _lake.OpenAsync(source: new TableProgress(clusterId, Topic, UuidText.Format(topic.Id))
+        {
+            Offsets = [3, 5],
+            LeaderEpochs = [topic.Partitions[0].LeaderEpoch, -1],
+        });
+        await _broker.Nodes[0].StopAsync();
+        await _broker.Nodes[0].StartAsync(Token);
+        await ProduceAsync(3);
+
+        Start("a");
+
+        var after = await ReportAsync(report => report is { Rows: 3, Gaps.Count: 2 });
+        Assert.Equal(
+            [(0, 1L, 3L, GapCause.Truncated), (1, 0L, 5L, GapCause.Truncated)],
+            after.Gaps.Select(gap => (gap.Partition, gap.FromOffset, gap.ToOffset, gap.Cause)).Order());
     }
 
     private TableWorker Start(string name)
