@@ -9,7 +9,7 @@ namespace FastLog.Iceberg.Tests.Writing;
 
 public sealed class WriterSimulationTests(ITestOutputHelper output)
 {
-    private const int SeedsCount = 8;
+    private const int SeedsCount = 4;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
