@@ -109,6 +109,39 @@ public sealed class HostedTablesTests : IDisposable
     }
 
     [Fact]
+    public async Task Several_brokers_without_a_store_ask_for_a_warehouse()
+    {
+        using var cluster = new LoopbackCluster("made-up", 2);
+        var starting = StartAsync([.. cluster.PropertiesOf(2), $"log.dirs={_scratch.Path}/other"]);
+        await using var node = await StartAsync([.. cluster.PropertiesOf(1), "controlled.shutdown.enable=false"]);
+        await using var other = await starting;
+        using var http = HttpOf(node.HttpEndPoints[0].Port);
+        await using var ledger = new TableLedger(new ClientOptions { BootstrapServers = node.BootstrapServers });
+
+        await ledger.CreateTopicAsync(Wait.Timeout());
+
+        await Wait.UntilAsync(() => node.Server.AttachMetrics().CheckHealth().Checks.Any(check =>
+            check.Name == "tables" && check.Advice!.Contains("iceberg.warehouse.url", StringComparison.Ordinal)));
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await StatusAsync(http, "GET", TableList));
+    }
+
+    [Fact]
+    public async Task A_cluster_that_only_reads_the_store_writes_no_table()
+    {
+        await using var node = await StartAsync();
+        var client = new ClientOptions { BootstrapServers = node.BootstrapServers };
+        await using var admin = new AdminClient(client);
+        await using var ledger = new TableLedger(client);
+
+        await admin.IncrementalAlterConfigsAsync(
+            ConfigResourceType.Broker, "", [new(TieringConfig.ClaimKey, ConfigChangeKind.Set, "read-only")]);
+        await ledger.CreateTopicAsync(Wait.Timeout());
+
+        await Wait.UntilAsync(() =>
+            TablePlan.For(node.Config, node.Server.Image, isActiveController: true) is { Config.IsWriter: false });
+    }
+
+    [Fact]
     public async Task A_process_apart_writes_what_it_and_a_broker_serve()
     {
         using var ports = new ReservedPorts(1);
