@@ -76,6 +76,29 @@ internal sealed class SchemaEvolution
         type.Children.SelectMany(
             field => Flatten(field.Type, $"{prefix}{field.Name}.").Prepend((prefix + field.Name, field)));
 
+    /// <summary>
+    /// Most engines ignore case, and fail on a table with both <c>a</c> and <c>A</c>. So the later name gets its
+    /// column's id appended, and stays as an alias.
+    /// </summary>
+    private static StructType SeparateByCase(StructType before, List<Field> columns)
+    {
+        var kept = columns.Select(column => column.Name).Intersect(before.Fields.Select(column => column.Name));
+        var names = kept.ToHashSet(StringComparer.OrdinalIgnoreCase);
+        return new StructType(columns.ConvertAll(Separate));
+
+        Field Separate(Field column)
+        {
+            var name = column.Name;
+            while (names.TryGetValue(name, out var taken) && taken != column.Name)
+            {
+                name = $"{name}_{column.Id}";
+            }
+
+            names.Add(name);
+            return name == column.Name ? column : ColumnAliases.Rename(column, column with { Name = name });
+        }
+    }
+
     private StructType MergeFields(StructType table, StructType wanted, string prefix)
     {
         var columns = table.Fields.ToList();
@@ -92,7 +115,7 @@ internal sealed class SchemaEvolution
             columns[index] = isKnownName ? column : ColumnAliases.Rename(column, field);
         }
 
-        return new StructType(columns);
+        return SeparateByCase(table, columns);
     }
 
     private Field Merge(Field column, Field wanted, string prefix)
@@ -121,7 +144,8 @@ internal sealed class SchemaEvolution
         var id = ++_lastColumnId;
         var type = wanted.Type;
         Field[] children = [.. type.Children.Select((child, index) => NewColumn(child, type is MapType && index == 0))];
-        return wanted with { Id = id, Type = type.WithChildren(children), IsRequired = isRequired };
+        type = type is StructType ? SeparateByCase(new StructType([]), [.. children]) : type.WithChildren(children);
+        return wanted with { Id = id, Type = type, IsRequired = isRequired };
     }
 
     /// <summary>Refuses a schema that a catalog or Parquet would not take, which would stop the table.</summary>

@@ -25,9 +25,11 @@ internal sealed class AvroPlanner : Planner
             _ when type.IsDecimal => (AvroStep.DecimalText, PrimitiveType.String),
             ("boolean", _) => (AvroStep.Boolean, PrimitiveType.Boolean),
             ("int", "date") => (AvroStep.Int, PrimitiveType.Date),
-            ("int", "time-millis") => (AvroStep.TimeMillis, PrimitiveType.Time),
+
+            // Spark cannot open a table that has a column of Iceberg's type time.
+            ("int", "time-millis") => (AvroStep.TimeMillis, PrimitiveType.String),
+            ("long", "time-micros") => (AvroStep.TimeMicros, PrimitiveType.String),
             ("int", _) => (AvroStep.Int, PrimitiveType.Int),
-            ("long", "time-micros") => (AvroStep.TimeMicros, PrimitiveType.Time),
             ("long", "timestamp-millis") => (AvroStep.TimestampMillis, PrimitiveType.TimestampTz),
             ("long", "timestamp-micros") => (AvroStep.Long, PrimitiveType.TimestampTz),
             ("long", "local-timestamp-millis") => (AvroStep.TimestampMillis, PrimitiveType.Timestamp),

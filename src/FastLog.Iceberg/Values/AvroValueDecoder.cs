@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Globalization;
 using FastLog.Iceberg.Columns;
 using FastLog.Schemas.AvroSchemas;
 
@@ -52,6 +53,15 @@ internal sealed class AvroValueDecoder(AvroPlan root) : ValueDecoder
     }
 
     private static InvalidDataException NoDecimal(AvroPlan plan) => new($"{plan.Name} is no decimal of its precision");
+
+    private static void WriteTime(PrimitiveWriter column, long micros)
+    {
+        const string format = "HH:mm:ss.ffffff";
+        Span<byte> text = stackalloc byte[format.Length];
+        var time = new TimeOnly(micros * TimeSpan.TicksPerMicrosecond);
+        time.TryFormat(text, out var length, format, CultureInfo.InvariantCulture);
+        column.WriteBytes(text[..length]);
+    }
 
     private void WriteFields(ref WireReader reader, AvroPlan record, StructWriter columns)
     {
@@ -161,10 +171,10 @@ internal sealed class AvroValueDecoder(AvroPlan root) : ValueDecoder
                 column.WriteBytes(ToUtf8(numeral ?? throw NoDecimal(plan)));
                 break;
             case AvroStep.TimeMillis:
-                column.WriteLong(Within(reader.Zigzag(), 0, TimeSpan.MillisecondsPerDay - 1, name) * MicrosPerMilli);
+                WriteTime(column, Within(reader.Zigzag(), 0, TimeSpan.MillisecondsPerDay - 1, name) * MicrosPerMilli);
                 break;
             case AvroStep.TimeMicros:
-                column.WriteLong(Within(reader.Zigzag(), 0, TimeSpan.MicrosecondsPerDay - 1, name));
+                WriteTime(column, Within(reader.Zigzag(), 0, TimeSpan.MicrosecondsPerDay - 1, name));
                 break;
             case AvroStep.TimestampMillis:
                 column.WriteLong(Within(reader.Zigzag(), -MillisMax, MillisMax, name) * MicrosPerMilli);

@@ -11,11 +11,18 @@ internal abstract class Planner
     /// <summary>The only column of a record without fields, because Parquet has no empty struct.</summary>
     protected const string PresentName = "_present";
 
+    // Engines add these columns to every table, and Spark refuses to read a stored one of the same name.
+    private static readonly HashSet<string> EngineColumns = new(StringComparer.OrdinalIgnoreCase)
+    {
+        "_file", "_pos", "_deleted", "_spec_id", "_partition", "_row_id", "_last_updated_sequence_number",
+        "_change_type", "_change_ordinal", "_commit_snapshot_id",
+    };
+
     private int _columns;
 
     /// <summary>Keeps the fields of the outermost record apart from the columns that every table has.</summary>
     protected static string ColumnName(string name, int recordDepth) =>
-        recordDepth == 0 && name.StartsWith("kafka_", StringComparison.OrdinalIgnoreCase) ? $"value_{name}" : name;
+        recordDepth == 0 && IsReserved(name) ? $"value_{name}" : name;
 
     /// <summary>Comes before a column is planned: a short schema that reuses its types can have billions.</summary>
     protected void CountColumn(int depth)
@@ -30,4 +37,7 @@ internal abstract class Planner
             throw new InvalidDataException($"it has more than {ColumnsMax} columns");
         }
     }
+
+    private static bool IsReserved(string name) =>
+        name.StartsWith("kafka_", StringComparison.OrdinalIgnoreCase) || EngineColumns.Contains(name);
 }

@@ -72,6 +72,16 @@ public sealed class SchemaEvolutionTests
     }
 
     [Fact]
+    public void No_two_columns_differ_only_in_case()
+    {
+        Assert.Equal("1 a, 2 A_2", After([Named("a"), Named("A")]));
+        Assert.Equal("1 a, 2 A_2", After([Named("a")], [Named("A")]));
+        Assert.Equal("1 a, 2 A_3, 3 A_3_3", After([Named("a"), Named("A_3")], [Named("A")]));
+        Assert.Equal("1 B_1, 2 b", After([Numbered("a", 1), Numbered("b", 2)], [Numbered("B", 1)]));
+        Assert.Equal("1 A", After([Named("a")], [Named("A", "a")]));
+    }
+
+    [Fact]
     public void A_rename_keeps_the_comment_of_a_user()
     {
         var table = Apply(SchemaOf(Named("a") with { Doc = "In cents." }), [Named("b", "a")]);

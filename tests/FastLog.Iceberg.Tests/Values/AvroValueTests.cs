@@ -11,15 +11,16 @@ public sealed class AvroValueTests
 
     [Theory]
     [InlineData("int", "date", "01", "date", -1)]
-    [InlineData("int", "time-millis", "02", "time", 1000)]
-    [InlineData("long", "time-micros", "02", "time", 1)]
+    [InlineData("int", "time-millis", "02", "string", "'00:00:00.001000'")]
+    [InlineData("long", "time-micros", "02", "string", "'00:00:00.000001'")]
+    [InlineData("long", "time-micros", "FEFFBADD8305", "string", "'23:59:59.999999'")]
     [InlineData("long", "timestamp-millis", "01", "timestamptz", -1000)]
     [InlineData("long", "timestamp-micros", "02", "timestamptz", 1)]
     [InlineData("long", "local-timestamp-millis", "02", "timestamp", 1000)]
     [InlineData("long", "local-timestamp-micros", "02", "timestamp", 1)]
     [InlineData("long", "timestamp-nanos", "02", "long", 1)]
     [InlineData("long", "date", "02", "long", 1)]
-    public void Times_keep_every_digit(string kind, string logical, string hex, string column, int stored)
+    public void Times_keep_every_digit(string kind, string logical, string hex, string column, object stored)
     {
         var table = new DecodedTable(Avro($"{{'type':'{kind}','logicalType':'{logical}'}}"));
 
@@ -89,6 +90,16 @@ public sealed class AvroValueTests
 
         Assert.Equal("value_kafka_key", column.Name);
         Assert.EndsWith(" value_kafka_partition", column.Doc);
+    }
+
+    [Fact]
+    public void Names_that_engines_reserve_or_confuse_get_other_columns()
+    {
+        const string fields = "{'name':'_deleted','type':'int'},{'name':'e','type':'int'},{'name':'E','type':'int'}";
+        var table = new DecodedTable(Avro(Record("R", $"{fields},{{'name':'n','type':{Record("N", fields)}}}")));
+
+        Assert.Equal(
+            "{value__deleted: 1, e: 2, E_3: 3, n: {_deleted: 4, e: 5, E_7: 6}}", table.Decode([2, 4, 6, 8, 10, 12]));
     }
 
     [Fact]
