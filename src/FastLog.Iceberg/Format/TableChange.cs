@@ -34,9 +34,10 @@ internal sealed record TableChange(IReadOnlyList<TableRequirement> Requirements,
     }
 
     /// <summary>Makes the snapshot current, if its parent still is.</summary>
-    public TableChange WithSnapshot(Snapshot snapshot) => new(
-        [.. Requirements, new TableRequirement.IsAtSnapshot(snapshot.ParentId)],
-        [.. Updates, new TableUpdate.AddSnapshot(snapshot), new TableUpdate.SetCurrentSnapshot(snapshot.Id)]);
+    public TableChange WithSnapshot(Snapshot snapshot, BranchRetention retention = default) =>
+        new TableChange([.. Requirements, new TableRequirement.IsAtSnapshot(snapshot.ParentId)], Updates)
+            .With(new TableUpdate.AddSnapshot(snapshot))
+            .With(new TableUpdate.SetCurrentSnapshot(snapshot.Id, retention));
 
     public TableChange WithoutSnapshots(IReadOnlyList<long> ids) => With(new TableUpdate.RemoveSnapshots(ids));
 

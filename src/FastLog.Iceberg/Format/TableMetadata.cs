@@ -42,6 +42,9 @@ internal sealed record TableMetadata
 
     public long? CurrentSnapshotId { get; init; }
 
+    /// <summary>That of the main branch, which can be set only in a REST catalog.</summary>
+    public BranchRetention Retention { get; init; }
+
     /// <summary>The files of the versions just before this one, oldest first.</summary>
     public IReadOnlyList<(long TimestampMs, string Path)> MetadataLog { get; init; } = [];
 
@@ -96,6 +99,7 @@ internal sealed record TableMetadata
             Properties = json.Texts("properties"),
             Snapshots = snapshots,
             CurrentSnapshotId = ReadCurrentSnapshotId(json, snapshots),
+            Retention = BranchRetention.FromJson((json["refs"] as JsonObject)?[MainBranch]),
             MetadataLog = Array.ConvertAll(
                 json.Items("metadata-log"),
                 entry => (entry.Required<long>("timestamp-ms"), entry.Required<string>("metadata-file"))),

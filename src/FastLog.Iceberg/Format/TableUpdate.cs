@@ -40,17 +40,19 @@ internal abstract record TableUpdate
         public override JsonObject ToJson() => new() { ["action"] = "add-snapshot", ["snapshot"] = Snapshot.ToJson() };
     }
 
-    public sealed record SetCurrentSnapshot(long Id) : TableUpdate
+    public sealed record SetCurrentSnapshot(long Id, BranchRetention Retention) : TableUpdate
     {
         public override TableMetadata ApplyTo(TableMetadata table) => table with { CurrentSnapshotId = Id };
 
-        public override JsonObject ToJson() => new()
+        public override JsonObject ToJson() => new JsonObject
         {
             ["action"] = "set-snapshot-ref",
             ["ref-name"] = TableMetadata.MainBranch,
             ["type"] = "branch",
             ["snapshot-id"] = Id,
-        };
+            ["min-snapshots-to-keep"] = Retention.SnapshotsMin,
+            ["max-snapshot-age-ms"] = Retention.SnapshotAgeMsMax,
+        }.WithoutNulls();
     }
 
     public sealed record RemoveSnapshots(IReadOnlyList<long> Ids) : TableUpdate

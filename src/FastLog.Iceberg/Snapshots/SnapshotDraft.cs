@@ -94,7 +94,7 @@ internal sealed class SnapshotDraft(
             counts.UnionBy(summary, entry => entry.Key).ToDictionary(),
             table.Schema.Id);
         await files.WriteAsync(snapshot.ManifestList, ManifestListFile.Write(snapshot, manifests), cancellation);
-        return TableChange.Of(table).WithSnapshot(snapshot);
+        return TableChange.Of(table).WithSnapshot(snapshot, table.Retention);
     }
 
     private static (long Files, long Rows) Count(IEnumerable<ManifestEntry> entries, EntryStatus status)

@@ -59,6 +59,20 @@ public sealed class SnapshotTests
     }
 
     [Fact]
+    public async Task A_commit_repeats_the_retention_that_a_user_gave_the_branch()
+    {
+        var numbers = await NumbersTable.CreateAsync();
+        var json = (await numbers.AppendAsync()).ToJson();
+        json["refs"]!["main"]!["min-snapshots-to-keep"] = 7;
+        json["refs"]!["main"]!["max-snapshot-age-ms"] = 1L << 33;
+        var table = TableMetadata.FromJson(json);
+
+        var change = await numbers.Writer.AppendAsync(table, [], new Dictionary<string, string>(), default);
+
+        Assert.Equal(new BranchRetention(7, 1L << 33), BranchRetention.FromJson(change.Updates[^1].ToJson()));
+    }
+
+    [Fact]
     public async Task Other_engines_manifests_are_passed_on_unchanged()
     {
         var numbers = await NumbersTable.CreateAsync();
