@@ -390,7 +390,7 @@ test("a topic's page shows its Iceberg table", async ({ page, user }) => {
   await user.click("Iceberg");
   await user.sees("fastlog table create orders");
 
-  await broker.api("POST", "topics", { name: "plain" });
+  await broker.api("POST", "topics", { name: "plain", partitions: 3 });
   await broker.produce("plain", orders(3));
   await finish(broker.client("table", "create", "plain", "--values", "schema", "--commit-interval-ms", "100"));
   await expect.poll(() => broker.api("GET", "topics/plain/tables")).toMatchObject([{ lag: 0, rejected: 3 }]);
