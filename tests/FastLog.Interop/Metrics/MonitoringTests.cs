@@ -56,7 +56,7 @@ public sealed class MonitoringTests
         await prometheus.WaitForAsync(lag, records => records == 600);
 
         // After that check, because a table's writers are one more group.
-        await ShellAsync("$fastlog table create t --commit-interval 1s");
+        await ShellAsync("$fastlog table create t");
 
         // Only listeners with TLS have certificates.
         foreach (var query in queries.Concat(Find(Alerts, @"[ (]((?:fastlog|process)_(?!certificate_)\w+)")))
