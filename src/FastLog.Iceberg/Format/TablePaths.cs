@@ -34,6 +34,13 @@ internal static partial class TablePaths
         ? null
         : table.Schemas.LastOrDefault(schema => manifest.EndsWith($"-m{schema.Id}.avro", StringComparison.Ordinal));
 
+    /// <summary>The version in the name of one of this table's metadata files; null for any other file.</summary>
+    public static long? VersionOf(TableMetadata table, string path) =>
+        path.EndsWith(".metadata.json", StringComparison.Ordinal) && OwnId(table, path) is not null
+        && long.TryParse(Path.GetFileName(path).Split('-')[0], CultureInfo.InvariantCulture, out var version)
+            ? version
+            : null;
+
     public static DateTimeOffset? CreatedAt(string path) => IdOf(path) is { } id
         ? DateTimeOffset.FromUnixTimeMilliseconds(
             long.Parse($"{id:N}".AsSpan(0, TimeDigits), NumberStyles.HexNumber, CultureInfo.InvariantCulture))

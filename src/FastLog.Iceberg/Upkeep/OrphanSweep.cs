@@ -21,6 +21,7 @@ internal sealed class OrphanSweep(ITableFiles files, TimeProvider time)
     private Queue<string[]> _deletions = [];
     private HashSet<string> _suspects = [];
     private long? _lastSweep;
+    private long _listedVersionMax;
 
     /// <summary>Sweeps if that is due, deletes some orphans, and returns whether any are left.</summary>
     public async Task<bool> RunAsync(
@@ -80,8 +81,11 @@ internal sealed class OrphanSweep(ITableFiles files, TimeProvider time)
         var createdBy = time.GetUtcNow() - AgeMin;
         var suspects = new HashSet<string>();
         var orphans = new List<string>();
+        var versionMax = 0L;
         await foreach (var path in files.ListAsync(table.Location, cancellation))
         {
+            versionMax = Math.Max(versionMax, TablePaths.VersionOf(table, path) ?? 0);
+
             // An unfinished write has the id of the file that its retry completed.
             var isUnused = TablePaths.OwnId(table, path) is { } id
                 && (!used.Contains(id) || path.EndsWith(".tmp", StringComparison.Ordinal));
@@ -95,7 +99,16 @@ internal sealed class OrphanSweep(ITableFiles files, TimeProvider time)
             }
         }
 
-        _suspects = suspects;
+        // The last listing is older than the table's version, and a failed commit was at most one ahead.
+        var isCatalogBehind = _listedVersionMax > TablePaths.VersionOf(table, table.MetadataLocation!) + 1;
+        (_suspects, _listedVersionMax) = (suspects, versionMax);
+        if (isCatalogBehind)
+        {
+            throw new InvalidDataException(
+                $"{table.Location} has later versions than the catalog, so no files are deleted. If this cluster "
+                + "runs on a copy of another's disks, pause its tables.");
+        }
+
         _deletions = new Queue<string[]>(orphans.Chunk(DeletionsPerRun));
     }
 }

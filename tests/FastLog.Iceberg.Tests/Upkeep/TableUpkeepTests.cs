@@ -86,6 +86,22 @@ public sealed class TableUpkeepTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_old_copy_of_the_catalog_deletes_no_later_rows()
+    {
+        var copy = await _numbers.AppendRowsAsync(1);
+        var original = await _numbers.AppendRowsAsync(2);
+        var sweep = new OrphanSweep(_numbers.Files, _numbers.Clock);
+        _numbers.Clock.Advance(OrphanSweep.AgeMin);
+        await sweep.RunAsync(copy, [], default);
+        _numbers.Clock.Advance(OrphanSweep.Interval);
+
+        await Assert.ThrowsAsync<InvalidDataException>(() => sweep.RunAsync(copy, [], default));
+
+        Assert.False(await sweep.RunAsync(copy, [], default));
+        await _numbers.CheckAsync(original);
+    }
+
+    [Fact]
     public async Task Nothing_is_deleted_while_a_manifest_is_missing()
     {
         var manifests = await _numbers.ManifestsOfAsync(await _numbers.AppendRowsAsync(1));
