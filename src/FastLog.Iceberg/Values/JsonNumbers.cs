@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace FastLog.Iceberg.Values;
 
-/// <summary>Converts JSON's numbers, which have any length, only where no digit is lost.</summary>
+/// <summary>Converts JSON's numbers, which have any length, and rounds only fractions.</summary>
 internal static class JsonNumbers
 {
     private const int DigitsAlwaysKept = 15;
@@ -18,13 +18,16 @@ internal static class JsonNumbers
             ? number
             : null;
 
-    /// <summary>The double that prints as the same digits, in its shortest form or at the numeral's length.</summary>
+    /// <summary>
+    /// The nearest double. A plain integer may be an id, so its double must print as the same digits, in the shortest
+    /// form or at the numeral's length. So must a number outside the normal range.
+    /// </summary>
     public static double? ToDouble(ReadOnlySpan<byte> numeral)
     {
         var number = double.Parse(numeral, NumberStyles.Float, CultureInfo.InvariantCulture);
         var digits = DigitsOf(numeral);
         var count = digits.Length - digits.Count((byte)'.');
-        var isKept = (count <= DigitsAlwaysKept && double.IsNormal(number))
+        var isKept = ((count <= DigitsAlwaysKept || numeral.ContainsAny(".eE"u8)) && double.IsNormal(number))
             || PrintsAs(number, "R", digits)
             || (count <= DigitsMax && PrintsAs(number, FormatsByDigits[count], digits));
         return isKept ? number : null;

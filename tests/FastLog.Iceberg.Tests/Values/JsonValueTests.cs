@@ -43,7 +43,6 @@ public sealed class JsonValueTests(ITestOutputHelper output)
     [InlineData(Integer, "1.00000000000000000000000000001", "cannot hold exactly")]
     [InlineData(Integer, "1e-400", "cannot hold exactly")]
     [InlineData(Number, "9007199254740993", "cannot hold exactly")]
-    [InlineData(Number, "0.12345678901234567891", "cannot hold exactly")]
     [InlineData(Number, "1e999", "cannot hold exactly")]
     [InlineData(Number, "1e-999", "cannot hold exactly")]
     [InlineData(Text, @"'\ud800'", "not valid Unicode")]
@@ -58,6 +57,12 @@ public sealed class JsonValueTests(ITestOutputHelper output)
     [InlineData(Closed, "{'b':1}", "the property b, which its schema forbids")]
     public void A_value_that_would_change_is_rejected(string schema, string json, string reason) =>
         Assert.Contains(reason, Decode(schema, json));
+
+    [Theory]
+    [InlineData("0.12345678901234567891", "{value: 0.12345678901234568}")]
+    [InlineData("33333333333333333333e-20", "{value: 0.3333333333333333}")]
+    public void A_long_fraction_becomes_the_nearest_double(string json, string row) =>
+        Assert.Equal(row, Decode(Number, json));
 
     [Fact]
     public void Json_never_shares_a_column_with_plain_strings() => Assert.Equal(
