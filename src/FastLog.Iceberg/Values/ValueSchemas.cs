@@ -9,12 +9,22 @@ internal sealed class ValueSchemas(SchemaRegistryClient registry, string topic, 
     /// <summary>How many schemas and shapes are cached, together.</summary>
     public const int CachedMax = 256;
 
+    private const int Forbidden = 40301;
+
+    // A registry's replica or mirror may learn of a schema after its first record has arrived.
+    private static readonly TimeSpan RegistryLagMax = TimeSpan.FromSeconds(3);
+
+    // Values that only look framed have any number of ids, and must not each hold the table up.
+    private static readonly TimeSpan FutileWaitInterval = TimeSpan.FromMinutes(1);
+
     private static readonly TimeSpan RefusalLifetime = TimeSpan.FromSeconds(1);
     private static readonly ValueShape NoSchema = ValueShape.Refused("the value has no schema id");
 
     private readonly string _subject = WireFormat.Subject(topic, isKey: false);
     private readonly Dictionary<(int Id, Guid Guid), Answer> _answers = [];
     private int _cached;
+    private long? _waitedInVainAt;
+    private Answer? _unused;
 
     /// <summary>Null if the registry must be asked, which <see cref="FindAsync"/> does.</summary>
     public ValueShape? Find(ReadOnlySpan<byte> value, ReadOnlySpan<byte> idHeader)
@@ -25,7 +35,14 @@ internal sealed class ValueSchemas(SchemaRegistryClient registry, string topic, 
             return NoSchema;
         }
 
-        return _answers.TryGetValue(name, out var answer) && !IsStale(answer) ? ShapeOf(framed, answer) : null;
+        // The record that asked gets its answer however late it comes back, or it could ask forever.
+        if (!_answers.TryGetValue(name, out var answer) || (IsStale(answer) && !ReferenceEquals(answer, _unused)))
+        {
+            return null;
+        }
+
+        _unused = null;
+        return ShapeOf(framed, answer);
     }
 
     /// <exception cref="SchemaRegistryException">The registry gave no verdict. Try the same record again.</exception>
@@ -38,29 +55,65 @@ internal sealed class ValueSchemas(SchemaRegistryClient registry, string topic, 
         }
 
         var name = new FramedValue(value.Span, idHeader.Span).Schema!.Value;
-        Answer answer;
-        try
+        var answer = await AskAsync(hasRights: false);
+        if (answer.Schema is null && !_answers.ContainsKey(name)
+            && (_waitedInVainAt is not { } last || time.GetElapsedTime(last) >= FutileWaitInterval))
         {
-            var record = await registry.OpenInAsync(_subject, value, idHeader, cancellationToken);
-            answer = new(record!.Value.Schema, time.GetTimestamp(), []);
-        }
-        catch (Exception e) when (IsVerdict(e))
-        {
-            var shown = name.Guid == Guid.Empty ? $"{name.Id}" : $"{name.Guid}";
-            var refusal = ValueShape.Refused($"the registry has no usable schema {shown}: {e.Message}");
-            answer = new(null, time.GetTimestamp(), [([], refusal)]);
+            await Task.Delay(RegistryLagMax, time, cancellationToken);
+            answer = await AskAsync(hasRights: false);
+            _waitedInVainAt = answer.Schema is null ? answer.ReceivedAt : null;
         }
 
         var shape = ShapeOf(new FramedValue(value.Span, idHeader.Span), answer);
         CountEntry();
-        _answers[name] = answer;
+        _answers[name] = _unused = answer;
         return shape;
+
+        async Task<Answer> AskAsync(bool hasRights)
+        {
+            try
+            {
+                var record = await registry.OpenInAsync(_subject, value, idHeader, cancellationToken);
+                return new(record!.Value.Schema, time.GetTimestamp(), []);
+            }
+            catch (SchemaRegistryException e) when (e.ErrorCode == Forbidden && !hasRights)
+            {
+                // Either the writer lacks its rights, or the record names a schema of another topic.
+                if (!await CanReadOwnSchemaAsync(cancellationToken))
+                {
+                    throw;
+                }
+
+                return await AskAsync(hasRights: true);
+            }
+            catch (Exception e) when (IsVerdict(e))
+            {
+                registry.Forget(_subject, name.Id, name.Guid);
+                var shown = name.Guid == Guid.Empty ? $"{name.Id}" : $"{name.Guid}";
+                var refusal = ValueShape.Refused($"the registry has no usable schema {shown}: {e.Message}");
+                return new(null, time.GetTimestamp(), [([], refusal)]);
+            }
+        }
     }
 
     /// <summary>A 404 without one of the registry's own codes comes from a proxy or a wrong URL.</summary>
     private static bool IsVerdict(Exception failure) => failure
         is SchemaException
-        or SchemaRegistryException { ErrorCode: (> 40400 and < 40500) or (> 42200 and < 42300) };
+        or SchemaRegistryException { ErrorCode: Forbidden or (> 40400 and < 40500) or (> 42200 and < 42300) };
+
+    private async Task<bool> CanReadOwnSchemaAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var latest = await registry.GetVersionAsync(_subject, cancellationToken: cancellationToken);
+            await registry.GetParsedInAsync(_subject, latest.Id, cancellationToken);
+            return true;
+        }
+        catch (Exception e) when (e is SchemaException or SchemaRegistryException)
+        {
+            return false;
+        }
+    }
 
     /// <summary>A schema never changes, but a missing one may be imported later.</summary>
     private bool IsStale(Answer answer) =>

@@ -106,6 +106,10 @@ public sealed partial class SchemaRegistryClient
         return WireFormat.Frame(id, schema.FromJson(json, message));
     }
 
+    /// <summary>Makes the next search for a schema ask the registry again.</summary>
+    internal void Forget(string subject, int id, Guid guid) =>
+        _schemas.TryRemove((id, guid, guid == Guid.Empty ? subject : null), out _);
+
     /// <summary>A reference that names no context is in the context of the schema that has it.</summary>
     private static SchemaSource InContextOf(string? subject, SchemaSource source)
     {

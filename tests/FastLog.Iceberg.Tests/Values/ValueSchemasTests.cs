@@ -9,6 +9,7 @@ namespace FastLog.Iceberg.Tests.Values;
 public sealed class ValueSchemasTests : IDisposable
 {
     private const string Ints = """{"schema":"\"int\""}""";
+    private const string NotFound = """{"error_code":40403,"message":"Schema not found"}""";
     private const string Messages = """
         {"schemaType":"PROTOBUF","schema":"message A { optional bool a = 1; } message B { optional bool b = 1; }"}
         """;
@@ -49,7 +50,7 @@ public sealed class ValueSchemasTests : IDisposable
         Assert.Equal("the value has no schema id", _schemas.Find(Convert.FromHexString(hex), default)?.Reason);
 
     [Theory]
-    [InlineData(404, """{"error_code":40403,"message":"Schema not found"}""")]
+    [InlineData(404, NotFound)]
     [InlineData(200, """{"schema":"nonsense"}""")]
     public async Task An_unknown_or_invalid_schema_rejects_values_for_a_while(int status, string body)
     {
@@ -79,6 +80,54 @@ public sealed class ValueSchemasTests : IDisposable
     }
 
     [Fact]
+    public async Task A_lagging_registry_rejects_nothing()
+    {
+        _registry.Override = _ => _clock.NowMs < ManualClock.StartMs + 2_000 ? (404, NotFound) : null;
+
+        Assert.Null((await FindAsync(Value)).Reason);
+    }
+
+    [Fact]
+    public async Task Many_unknown_ids_cost_one_wait()
+    {
+        _registry.Answer = (404, NotFound);
+
+        for (var id = 0; id < 5; id++)
+        {
+            Assert.NotNull((await FindAsync(WireFormat.Frame(id, []))).Reason);
+        }
+
+        Assert.Equal(ManualClock.StartMs + 3_000, _clock.NowMs);
+    }
+
+    [Fact]
+    public async Task A_refusal_waits_for_its_record_and_then_gives_way_to_an_imported_schema()
+    {
+        _registry.Answer = (404, NotFound);
+        var refusal = await FindAsync(Value);
+        _clock.Advance(TimeSpan.FromSeconds(2));
+        _registry.Answer = (200, Ints);
+
+        Assert.Same(refusal, _schemas.Find(Value, default));
+        Assert.Null((await FindAsync(Value)).Reason);
+    }
+
+    [Fact]
+    public async Task A_forbidden_schema_rejects_its_values_only_if_that_of_the_topic_can_be_read()
+    {
+        _registry.Answer = (200, """{"subject":"orders-value","version":1,"id":1,"schema":"\"int\""}""");
+        Forbid("/schemas/ids/");
+        await Assert.ThrowsAsync<SchemaRegistryException>(() => FindAsync(Value));
+
+        Forbid("/schemas/ids/7");
+
+        Assert.Contains("no usable schema 7", (await FindAsync(Value)).Reason);
+
+        void Forbid(string prefix) => _registry.Override =
+            path => path.StartsWith(prefix, StringComparison.Ordinal) ? (403, """{"error_code":40301}""") : null;
+    }
+
+    [Fact]
     public async Task Each_message_of_a_file_has_its_own_shape()
     {
         _registry.Answer = (200, Messages);
@@ -104,12 +153,18 @@ public sealed class ValueSchemasTests : IDisposable
         Assert.Null(_schemas.Find(WireFormat.Frame(0, []), default));
     }
 
-    private Task<ValueShape> FindAsync(byte[] value, byte[]? idHeader = null) =>
-        _schemas.FindAsync(value, idHeader, TestContext.Current.CancellationToken).AsTask();
+    private async Task<ValueShape> FindAsync(byte[] value, byte[]? idHeader = null)
+    {
+        var search = _schemas.FindAsync(value, idHeader, TestContext.Current.CancellationToken).AsTask();
+        await Wait.UntilAsync(() => search.IsCompleted || _clock.TryRunWithin(3_000));
+        return await search;
+    }
 
     private sealed class FakeRegistry : HttpMessageHandler
     {
         public (int Status, string Body) Answer { get; set; } = (200, Ints);
+
+        public Func<string, (int, string)?>? Override { get; set; }
 
         public List<string> Requests { get; } = [];
 
@@ -117,8 +172,9 @@ public sealed class ValueSchemasTests : IDisposable
             HttpRequestMessage request, CancellationToken cancellationToken)
         {
             Requests.Add(request.RequestUri!.PathAndQuery);
+            var (status, body) = Override?.Invoke(Requests[^1]) ?? Answer;
             return Task.FromResult(
-                new HttpResponseMessage((HttpStatusCode)Answer.Status) { Content = new StringContent(Answer.Body) });
+                new HttpResponseMessage((HttpStatusCode)status) { Content = new StringContent(body) });
         }
     }
 }
