@@ -14,11 +14,20 @@ internal sealed record Backlog(long? Lag, IReadOnlyList<TableGap> Deleted, strin
 {
     private const double WarningShare = 0.75;
 
+    // Searching by time reads the oldest part of each log, often from an object store. So a search that found no old
+    // record is believed for a small share of the retention.
+    private const double SearchIntervalShare = 0.02;
+    private const long SearchIntervalMsMax = 10 * TimeSpan.MillisecondsPerMinute;
+
+    /// <summary>When the logs were last searched for old records, and with which retention.</summary>
+    private (long AtMs, long RetentionMs)? Search { get; init; }
+
     /// <summary>Measures some partitions, or all for null. Null if the topic is gone or hidden from the user.</summary>
     public static async Task<Backlog?> ReadAsync(
         AdminClient admin,
         TableProgress progress,
         IReadOnlyCollection<TopicAndPartition>? partitions,
+        Backlog? previous,
         long nowMs,
         CancellationToken cancellationToken)
     {
@@ -36,10 +45,12 @@ internal sealed record Backlog(long? Lag, IReadOnlyList<TableGap> Deleted, strin
             from name in lagging
             where OffsetOf(name) < starts.GetValueOrDefault(name)
             select new TableGap(name.Partition, OffsetOf(name), starts[name], GapCause.Deleted, nowMs);
-        return new Backlog(
-            ends.Count == partitions.Count ? lagging.Sum(LagOf) : null,
-            [.. deleted],
-            lagging.Count == 0 ? null : await WarningAsync());
+        var search = previous is { RetentionWarning: null } ? previous.Search : null;
+        var warning = lagging.Count == 0 ? null : await WarningAsync();
+        return new Backlog(ends.Count == partitions.Count ? lagging.Sum(LagOf) : null, [.. deleted], warning)
+        {
+            Search = search,
+        };
 
         long OffsetOf(TopicAndPartition name) => isReplaced ? 0 : progress.PositionOf(name.Partition).Offset;
 
@@ -50,7 +61,15 @@ internal sealed record Backlog(long? Lag, IReadOnlyList<TableGap> Deleted, strin
         {
             var (ms, bytes) = await RetentionOfAsync(admin, topic.Name, cancellationToken);
             var cutoffMs = nowMs - (long)(ms * WarningShare);
-            var recent = ms >= 0 && cutoffMs > 0 ? await ListAsync(lagging, StartPosition.AtTimestamp(cutoffMs)) : [];
+            var isDue = search is not { } last || last.RetentionMs != ms
+                || Math.Abs(nowMs - last.AtMs) >= Math.Min(ms * SearchIntervalShare, SearchIntervalMsMax);
+            Dictionary<TopicAndPartition, long> recent = [];
+            if (isDue && ms >= 0 && cutoffMs > 0)
+            {
+                recent = await ListAsync(lagging, StartPosition.AtTimestamp(cutoffMs));
+                search = (nowMs, ms);
+            }
+
             var recordBytes = (double)progress.ReadBytes / Math.Max(1, progress.Rows + progress.Rejected);
 
             // The offset is -1 if all records are older.

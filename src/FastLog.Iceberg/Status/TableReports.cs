@@ -22,7 +22,7 @@ internal static class TableReports
         {
             var statuses = ledger.StatusesOf(table.Name);
             var backlog = TableReport.Newest(statuses)?.Progress is { } progress
-                ? await Backlog.ReadAsync(admin, progress, partitions: null, nowMs, cancellationToken)
+                ? await Backlog.ReadAsync(admin, progress, partitions: null, previous: null, nowMs, cancellationToken)
                 : null;
             return TableReport.Of(table, statuses, backlog, nowMs);
         }));

@@ -73,7 +73,8 @@ internal sealed class TableWriter : IAsyncDisposable
 
     public async Task MeasureBacklogAsync(CancellationToken cancellationToken) =>
         Condition.Backlog = Condition.Progress is { } progress
-            ? await Backlog.ReadAsync(_admin, progress, Condition.Partitions, _context.NowMs, cancellationToken)
+            ? await Backlog.ReadAsync(
+                _admin, progress, Condition.Partitions, Condition.Backlog, _context.NowMs, cancellationToken)
             : null;
 
     /// <summary>Commits what is buffered, if that takes only seconds.</summary>

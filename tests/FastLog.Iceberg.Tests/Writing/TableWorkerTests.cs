@@ -105,6 +105,24 @@ public sealed class TableWorkerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_writer_searches_the_log_for_old_records_only_every_ten_minutes_until_it_finds_one()
+    {
+        await ProduceAsync(1);
+        await ProduceAsync(1, ageDays: 6, partition: 1);
+        var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        var young = await ReadAsync(partition: 0, null, minutes: 0);
+
+        var early = await ReadAsync(partition: 1, young, minutes: 9);
+        var due = await ReadAsync(partition: 1, early, minutes: 10);
+        var next = await ReadAsync(partition: 1, due, minutes: 11);
+
+        Assert.Equal([false, true, true], new[] { early, due, next }.Select(one => one!.RetentionWarning is not null));
+
+        Task<Backlog?> ReadAsync(int partition, Backlog? previous, int minutes) => Backlog.ReadAsync(
+            _admin, TestLake.Source, [new(Topic, partition)], previous, nowMs + (minutes * 60_000), Token);
+    }
+
+    [Fact]
     public async Task A_table_outlives_a_failing_store_and_its_topic()
     {
         var worker = Start("a");
@@ -155,13 +173,14 @@ public sealed class TableWorkerTests : IAsyncLifetime
         return worker;
     }
 
-    private async Task ProduceAsync(int count, int ageDays = 0)
+    private async Task ProduceAsync(int count, int ageDays = 0, int partition = 0)
     {
         await using var producer = new Producer(_client);
         var timestampMs = DateTimeOffset.UtcNow.AddDays(-ageDays).ToUnixTimeMilliseconds();
         for (var i = 0; i < count; i++)
         {
-            await producer.ProduceAsync(Topic, new ProducerRecord { Partition = 0, TimestampMs = timestampMs }, Token);
+            var record = new ProducerRecord { Partition = partition, TimestampMs = timestampMs };
+            await producer.ProduceAsync(Topic, record, Token);
         }
     }
 
