@@ -3,6 +3,7 @@ import base64
 import datetime
 import functools
 import pathlib
+import re
 import subprocess
 
 import pyarrow
@@ -26,11 +27,17 @@ def comparable(value, adapt=lambda value: value):
 
 
 class PyIceberg:
-    comparable = staticmethod(comparable)
+    # It raises an error at the four-byte bounds that the format leaves in place when an int or a float is widened.
+    unfilterable = {"quantity", "ratio"}
 
     def __init__(self, properties):
         self.catalog = RestCatalog("lake", **properties)
         self.table = functools.cache(lambda name: self.catalog.load_table((NAMESPACE, name)))
+
+    @staticmethod
+    def comparable(row):
+        """PyIceberg rebuilds lists and maps of structs, and makes null ones empty. Other lists stay null."""
+        return comparable({"lines": [], "stock": []} | row)
 
     def tables(self):
         return {name for _, name in self.catalog.list_tables(NAMESPACE)}
@@ -47,6 +54,8 @@ class PyIceberg:
 
 
 class ClickHouse:
+    unfilterable = set()
+
     def __init__(self, properties):
         arguments = [properties["uri"]]
         settings = "catalog_type = 'rest', warehouse = 'warehouse', vended_credentials = false"
@@ -76,16 +85,16 @@ class ClickHouse:
         def literal(value):
             return f"'{value.timestamp():.3f}'" if isinstance(value, datetime.datetime) else f"'{value}'"
 
+        # It does not find the subcolumn a.b in files of an older schema, so it must read the struct.
+        column = re.sub(r"(.*)\.(.*)", r"materialize(\1).\2", column)
         condition = " OR ".join(f"{column} = {literal(value)}" for value in values)
         return self.rows(table, "kafka_partition, kafka_offset", condition)
 
     def files_read(self, table, condition):
-        def opened():
-            return self.query("SELECT sum(value) AS n FROM system.events WHERE event = 'EngineFileLikeReadFiles'")[0]["n"]
-
-        before = opened()
+        opened = "SELECT sum(value) AS files FROM system.events WHERE event = 'EngineFileLikeReadFiles'"
+        before = self.query(opened)[0]["files"]
         self.rows(table, condition=condition)
-        return opened() - before
+        return self.query(opened)[0]["files"] - before
 
     def query(self, sql):
         print(sql, file=self.session.stdin, flush=True)

@@ -38,7 +38,7 @@ def order(number, version):
 
 class Raw:
     topic = "raw"
-    filtered = ["kafka_offset", "kafka_timestamp"]
+    filtered = {"kafka_offset", "kafka_timestamp"}
 
     def encode(self, number, version, context):
         return bytes(byte % 256 for byte in range(number, number + number % 40))
@@ -49,7 +49,7 @@ class Raw:
 
 class Avro:
     topic = "avro"
-    filtered = ["text", "quantity", "remark", "ratio", "total", "day"]
+    filtered = {"text", "price", "quantity", "remark", "ratio", "total", "day"}
 
     def __init__(self, registry):
         self.serializer = functools.cache(lambda version: AvroSerializer(registry, json.dumps(self.schema(version))))
@@ -84,7 +84,8 @@ class Avro:
     def encode(self, number, version, context):
         value = order(number, version) | {
             "grid": [None, [], [None], [[], [None, number], None, [1]]][number % 4],
-            "ratio": float("nan") if number % 7 == 0 else number / 4,
+            "price": (number - 100) / 8 if number % 7 else float("nan"),
+            "ratio": number / 4,
             "either": [None, number, "text"][number % 3],
             "state": ["OPEN", "SENT"][number % 2],
             "digest": bytes([255, number % 256]),
@@ -104,7 +105,7 @@ class Avro:
 
 class Protobuf:
     topic = "protobuf"
-    filtered = ["id", "serial", "buyer.name"]
+    filtered = {"id", "serial", "buyer.name"}
 
     def __init__(self, registry):
         self.serializer = functools.cache(lambda version: ProtobufSerializer(self.message(version), registry))
@@ -159,7 +160,7 @@ class Protobuf:
 
 class Json:
     topic = "json"
-    filtered = ["price", "added"]
+    filtered = {"added"}
 
     def __init__(self, registry):
         self.serializer = functools.cache(lambda version: JSONSerializer(json.dumps(self.schema(version)), registry))
