@@ -145,6 +145,9 @@ public sealed partial class FetchedRecords
         /// <summary>Who set the timestamps of the current batch.</summary>
         public readonly TimestampType TimestampType => _batches.Current.Header.TimestampType;
 
+        /// <summary>The leader epoch of the current batch, or -1.</summary>
+        internal readonly int LeaderEpoch => _batches.Current.Header.PartitionLeaderEpoch;
+
         /// <summary>Moves on; false after the last record.</summary>
         public bool MoveNext()
         {

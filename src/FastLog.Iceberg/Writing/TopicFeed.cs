@@ -29,6 +29,9 @@ internal sealed class TopicFeed(
     private readonly TimeSpan _interval = TimeSpan.FromMilliseconds(context.Definition.CommitIntervalMs);
     private readonly Guid _topicId = UuidText.Parse(appender.Tables.Progress.TopicId);
     private readonly HashSet<TopicAndPartition> _damaged = [];
+
+    // Where the consumer goes on. It finds a truncation only if the epoch is the appender's too, not just the offset.
+    private readonly Dictionary<TopicAndPartition, Position> _consumed = [];
     private long _committedAt = context.Time.GetTimestamp();
     private long _checkedAt = context.Time.GetTimestamp();
     private Task _groupCommit = Task.CompletedTask;
@@ -112,7 +115,12 @@ internal sealed class TopicFeed(
             try
             {
                 using var fetched = await consumer.ReadAsync(either.Token);
+                var advance = appender.Advance;
                 await AppendAsync(fetched);
+                if (appender.Advance != advance)
+                {
+                    Align();
+                }
             }
             catch (OperationCanceledException) when (due.IsCancellationRequested && !stopping.IsCancellationRequested)
             {
@@ -134,15 +142,16 @@ internal sealed class TopicFeed(
         var partition = new TopicAndPartition(fetched.Topic, fetched.Partition);
         try
         {
-            var next = fetched.WantedOffset;
-            while (PositionOf(partition).Offset == next)
+            var next = PositionOf(partition) with { Offset = fetched.WantedOffset };
+            while (PositionOf(partition) == next)
             {
-                if (TryAppendFrom(next, fetched))
+                if (TryAppendFrom(next.Offset, fetched))
                 {
+                    _consumed[partition] = PositionOf(partition);
                     return;
                 }
 
-                next = PositionOf(partition).Offset;
+                next = PositionOf(partition);
                 await RetryAsync(appender.PrepareAsync);
             }
 
@@ -161,17 +170,20 @@ internal sealed class TopicFeed(
 
     private bool TryAppendFrom(long offset, FetchedRecords fetched)
     {
-        var (partition, leaderEpoch) = (fetched.Partition, fetched.LeaderEpoch);
-        foreach (var record in fetched)
+        var partition = fetched.Partition;
+        var records = fetched.GetEnumerator();
+        while (records.MoveNext())
         {
-            if (record.Offset >= offset && !appender.TryAppend(partition, leaderEpoch, record))
+            // A commit may follow any record, and the epoch of a later batch would hide a truncation.
+            var record = records.Current;
+            if (record.Offset >= offset && !appender.TryAppend(partition, records.LeaderEpoch, record))
             {
                 return false;
             }
         }
 
         // Markers, aborted records and compaction leave offsets without rows.
-        appender.Advance.Reached[partition] = new Position(fetched.NextOffset, leaderEpoch);
+        appender.Advance.Reached[partition] = new Position(fetched.NextOffset, fetched.LeaderEpoch);
         appender.Advance.ReadBytes += fetched.SizeInBytes;
         return true;
     }
@@ -179,6 +191,8 @@ internal sealed class TopicFeed(
     /// <summary>Moves the partitions whose positions are no longer in their logs, and records the gaps.</summary>
     private async Task RelocateAsync(KafkaException failure)
     {
+        // A failure at another position says nothing about the appender's, and a seek clears it.
+        Align();
         var failed = consumer.FailedPartitions();
         if (failed.Count == 0)
         {
@@ -190,7 +204,7 @@ internal sealed class TopicFeed(
         foreach (var (partition, truncation) in failed)
         {
             var offset = PositionOf(partition).Offset;
-            var target = truncation is { } end && consumer.Position(partition) == offset
+            var target = truncation is { } end
                 ? new Position(end.Offset, end.LeaderEpoch)
                 : new Position(Math.Max(starts[partition].Offset, Math.Min(offset, ends[partition].Offset)));
             if (target.Offset != offset)
@@ -198,7 +212,7 @@ internal sealed class TopicFeed(
                 var gap = appender.Advance.Jump(partition.Partition, target, context.NowMs);
                 Logger.LogWarning("table {Table}: {Gap}", condition.Table, gap);
             }
-            else if (consumer.Position(partition) == offset)
+            else
             {
                 PauseDamaged(partition, failure);
             }
@@ -288,17 +302,22 @@ internal sealed class TopicFeed(
         }
     }
 
+    /// <summary>Must follow every commit, since one that is discarded moves any partition.</summary>
     private void Align()
     {
-        foreach (var partition in consumer.Assignment.Where(name => consumer.Position(name) != PositionOf(name).Offset))
+        foreach (var partition in consumer.Assignment)
         {
-            Seek(partition);
+            var position = PositionOf(partition);
+            if (consumer.Position(partition) != position.Offset || _consumed.GetValueOrDefault(partition) != position)
+            {
+                Seek(partition);
+            }
         }
     }
 
     private void Seek(TopicAndPartition partition)
     {
-        var (offset, leaderEpoch) = PositionOf(partition);
+        var (offset, leaderEpoch) = _consumed[partition] = PositionOf(partition);
         consumer.SeekTo(partition, new OffsetAndMetadata(offset, leaderEpoch));
     }
 
