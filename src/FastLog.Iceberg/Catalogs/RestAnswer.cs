@@ -13,6 +13,13 @@ internal sealed record RestAnswer(HttpStatusCode? Status, JsonObject? Body, stri
     private const int MessageLengthMax = 400;
     private const HttpStatusCode LoginExpired = (HttpStatusCode)419;
 
+    // AWS also answers 400 when it throttles, refuses a login or is busy. Only the error's type tells these apart.
+    private static readonly string[] PassingErrors =
+    [
+        "Throttl", "TooManyRequests", "RequestLimit", "Timeout", "Concurrent", "Internal", "Auth", "Denied",
+        "Forbidden", "Token", "Expired", "Signature", "UnrecognizedClient",
+    ];
+
     public bool IsSuccess => Status is >= HttpStatusCode.OK and < HttpStatusCode.MultipleChoices;
 
     public bool IsLoginRefused => Status is HttpStatusCode.Unauthorized or LoginExpired;
@@ -20,6 +27,15 @@ internal sealed record RestAnswer(HttpStatusCode? Status, JsonObject? Body, stri
     /// <summary>Whether the request has failed, and the server may have carried it out nevertheless.</summary>
     public bool IsInconclusive =>
         Status is null or HttpStatusCode.RequestTimeout or >= HttpStatusCode.InternalServerError;
+
+    /// <summary>Whether the catalog objects to the request's content. An answer without JSON is a proxy's.</summary>
+    public bool IsContentRefused =>
+        Status is HttpStatusCode.BadRequest or HttpStatusCode.UnprocessableEntity && Body is not null
+        && !PassingErrors.Any(word => ErrorTypes.Contains(word, StringComparison.OrdinalIgnoreCase));
+
+    private string? AwsErrorType { get; init; }
+
+    private string ErrorTypes => $"{Text("error", "type")} {Text("__type")} {AwsErrorType}";
 
     public static async Task<RestAnswer> ReceiveAsync(
         HttpClient http, HttpRequestMessage request, CancellationToken cancellation)
@@ -30,7 +46,12 @@ internal sealed record RestAnswer(HttpStatusCode? Status, JsonObject? Body, stri
             using var response = await http.SendAsync(request, cancellation);
             var body = Parse(await response.Content.ReadAsByteArrayAsync(cancellation));
             var message = MessageOf(body, request.Headers.Authorization?.Parameter);
-            return new(response.StatusCode, body, $"{server} answered {(int)response.StatusCode}{message}");
+            return new(response.StatusCode, body, $"{server} answered {(int)response.StatusCode}{message}")
+            {
+                AwsErrorType = response.Headers.TryGetValues("x-amzn-ErrorType", out var types)
+                    ? types.First().Split(':')[0]
+                    : null,
+            };
         }
         catch (HttpRequestException e)
         {

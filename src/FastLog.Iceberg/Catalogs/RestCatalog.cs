@@ -51,6 +51,10 @@ internal sealed class RestCatalog(RestConnection connection, string? warehouse, 
         {
             throw new CommitUnknownException(e.Message, e);
         }
+        catch (CatalogException e) when (answer.IsContentRefused)
+        {
+            throw new CommitRefusedException(e.Message);
+        }
     }
 
     public void Dispose() => connection.Dispose();

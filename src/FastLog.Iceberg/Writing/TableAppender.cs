@@ -1,4 +1,5 @@
 using System.Text;
+using FastLog.Iceberg.Catalogs;
 using FastLog.Iceberg.Columns;
 using FastLog.Iceberg.Upkeep;
 using FastLog.Iceberg.Values;
@@ -160,15 +161,21 @@ internal sealed class TableAppender
             return false;
         }
 
+        binding = evolution is Evolution.Refused refused
+            ? new Binding(null, refused.Reason)
+            : new Binding(shape.Bind(table.Schema), null);
+        Remember(shape, binding);
+        return true;
+    }
+
+    private void Remember(ValueShape shape, Binding binding)
+    {
         if (_bindings.Count >= BindingsMax)
         {
             _bindings.Clear();
         }
 
-        _bindings[shape] = binding = evolution is Evolution.Refused refused
-            ? new Binding(null, refused.Reason)
-            : new Binding(shape.Bind(table.Schema), null);
-        return true;
+        _bindings[shape] = binding;
     }
 
     private async Task BindAsync(ValueShape shape, CancellationToken cancellationToken)
@@ -179,8 +186,17 @@ internal sealed class TableAppender
         }
 
         await CommitAsync(cancellationToken);
-        await Tables.EvolveAsync(shape.Columns, cancellationToken);
-        Restart();
+        try
+        {
+            await Tables.EvolveAsync(shape.Columns, cancellationToken);
+            Restart();
+        }
+        catch (CommitRefusedException e)
+        {
+            Restart();
+            Remember(shape, new Binding(null, $"The catalog refuses the columns of this schema. {e.Message}"));
+        }
+
         if (!TryBind(shape, out _))
         {
             throw new IOException("the catalog has not kept the columns that a record's schema needs");

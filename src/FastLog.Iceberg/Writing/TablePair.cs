@@ -96,6 +96,7 @@ internal sealed class TablePair
         });
 
     /// <summary>Gives the table these columns. False if it has them by now, or cannot take them.</summary>
+    /// <exception cref="CommitRefusedException">The catalog does not allow them.</exception>
     public Task<bool> EvolveAsync(StructType wanted, CancellationToken cancellationToken) =>
         UntilUncontestedAsync(async () =>
         {
@@ -106,8 +107,21 @@ internal sealed class TablePair
             }
 
             var change = TableChange.Of(Main).WithSchema(Main, changed.Columns);
-            Take(await Catalog.CommitAsync(Definition.Name, change, cancellationToken));
-            return true;
+            try
+            {
+                Take(await Catalog.CommitAsync(Definition.Name, change, cancellationToken));
+                return true;
+            }
+            catch (CommitRefusedException)
+            {
+                // A rejection is final, so it must not come from a lost race that the catalog calls a bad request.
+                if (change.FindConflict(await LoadAsync(Definition.Name, cancellationToken)) is { } conflict)
+                {
+                    throw new CommitConflictException(conflict);
+                }
+
+                throw;
+            }
         });
 
     // Upkeep may take an older file for an orphan.

@@ -64,6 +64,21 @@ public sealed class RestCatalogTests
         Assert.Equal(2, _server.Requests.Count);
     }
 
+    [Theory]
+    [InlineData(400, "BadRequestException", typeof(CommitRefusedException))]
+    [InlineData(422, "ValidationException", typeof(CommitRefusedException))]
+    [InlineData(400, "ThrottlingException", typeof(CatalogException))]
+    [InlineData(400, "ExpiredTokenException", typeof(CatalogException))]
+    [InlineData(403, "ValidationException", typeof(CatalogException))]
+    [InlineData(500, "ValidationException", typeof(CommitUnknownException))]
+    public async Task Only_an_objection_to_the_change_is_a_refusal(int status, string type, Type failure)
+    {
+        _server.Then(200).Then(status, $$$"""{"error":{"type":"{{{type}}}","message":"column token"}}""");
+        using var catalog = Open(Config);
+
+        await Assert.ThrowsAsync(failure, () => catalog.CommitAsync(Name, SmallTable.Mark(Table, "a"), Token));
+    }
+
     [Fact]
     public async Task Failed_reads_and_throttled_commits_are_repeated()
     {

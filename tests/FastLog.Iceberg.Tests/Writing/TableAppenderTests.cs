@@ -42,6 +42,31 @@ public sealed class TableAppenderTests : IDisposable
         Assert.Contains($"{long.MaxValue}", (string)rejected[2]["reason"]!);
     }
 
+    [Theory]
+    [InlineData(false, 2)]
+    [InlineData(true, 0)]
+    public async Task Columns_that_the_catalog_refuses_reject_their_records_unless_it_was_a_race(bool isRace, int count)
+    {
+        var appender = await _lake.OpenAsync(ValueMode.Schema);
+        await CommitAsync(appender, new TestRecord(0, TestLake.Narrow));
+        _lake.Catalog.BeforeCommit = async _ =>
+        {
+            _lake.Catalog.BeforeCommit = null;
+            if (isRace)
+            {
+                await TestLake.AppendAsync(await _lake.OpenAsync(ValueMode.Schema), 1, new(0, TestLake.Wide));
+            }
+
+            throw new CommitRefusedException("too wide");
+        };
+
+        await CommitAsync(appender, new(1, TestLake.Wide), new(2, TestLake.Narrow), new(3, TestLake.Wide));
+
+        var rejected = await _lake.RowsAsync(TestLake.RejectedName);
+        Assert.Equal((4 - count, count), ((await _lake.RowsAsync()).Count, rejected.Count));
+        Assert.All(rejected, row => Assert.EndsWith("too wide", (string)row["reason"]!));
+    }
+
     [Fact]
     public async Task The_next_writer_delivers_the_rejected_records_of_one_that_died()
     {
