@@ -20,14 +20,14 @@ internal sealed record TableChange(IReadOnlyList<TableRequirement> Requirements,
             .Append(new TableRequirement.HasSchema(table.Schema.Id))
             .Append(new TableRequirement.HasLastColumnId(table.LastColumnId));
         var guarded = this with { Requirements = [.. requirements] };
+        var added = table.Schema with { Id = table.Schemas.Max(schema => schema.Id) + 1, Root = root };
 
         // Catalogs do not add a schema that they already have, as after a rename is undone.
-        if (table.Schemas.FirstOrDefault(schema => schema.Root == root) is { } known)
+        if (table.Schemas.FirstOrDefault(schema => schema == added with { Id = schema.Id }) is { } known)
         {
             return guarded.With(new TableUpdate.SetCurrentSchema(known.Id));
         }
 
-        var added = new TableSchema(table.Schemas.Max(schema => schema.Id) + 1, root);
         return guarded
             .With(new TableUpdate.AddSchema(added, Math.Max(table.LastColumnId, added.HighestFieldId)))
             .With(new TableUpdate.SetCurrentSchema(TableUpdate.SetCurrentSchema.LastAdded));

@@ -5,6 +5,11 @@ namespace FastLog.Iceberg.Format;
 /// <summary>One version of a table's columns.</summary>
 internal sealed record TableSchema(int Id, StructType Root)
 {
+    private const string IdentifiersMember = "identifier-field-ids";
+
+    /// <summary>The columns that a user has declared to identify a row. FastLog only keeps them.</summary>
+    public IReadOnlyList<int> IdentifierFieldIds { get; init; } = [];
+
     public IReadOnlyList<Field> Fields => Root.Fields;
 
     public IEnumerable<Field> AllFields => Root.Descendants;
@@ -24,7 +29,15 @@ internal sealed record TableSchema(int Id, StructType Root)
         }
     }
 
-    public static TableSchema FromJson(JsonNode json) => new(json.Optional<int>("schema-id") ?? 0, ReadStruct(json));
+    public static TableSchema FromJson(JsonNode json) => new(json.Optional<int>("schema-id") ?? 0, ReadStruct(json))
+    {
+        IdentifierFieldIds = [.. json.Items(IdentifiersMember).Select(ReadIdentifier).Order()],
+    };
+
+    public bool Equals(TableSchema? other) =>
+        Id == other?.Id && Root == other.Root && IdentifierFieldIds.SequenceEqual(other.IdentifierFieldIds);
+
+    public override int GetHashCode() => HashCode.Combine(Id, Root);
 
     public Field? Find(string name) => Root.Find(name);
 
@@ -32,8 +45,16 @@ internal sealed record TableSchema(int Id, StructType Root)
     {
         var json = WriteType(Root).AsObject();
         json["schema-id"] = Id;
+        if (IdentifierFieldIds.Count > 0)
+        {
+            json[IdentifiersMember] = IdentifierFieldIds.ToJsonArray(id => id);
+        }
+
         return json;
     }
+
+    private static int ReadIdentifier(JsonNode json) =>
+        json is JsonValue value && value.TryGetValue(out int id) ? id : throw JsonMembers.Invalid(IdentifiersMember);
 
     private static StructType ReadStruct(JsonNode json) => new(Array.ConvertAll(json.Items("fields"), ReadField));
 

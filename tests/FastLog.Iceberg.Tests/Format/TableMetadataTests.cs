@@ -139,6 +139,19 @@ public sealed class TableMetadataTests
         Assert.Equal((3, 2, 10), (restored.Schema.Id, restored.Schemas.Count, restored.LastColumnId));
     }
 
+    [Fact]
+    public void A_schema_change_keeps_the_identifier_fields()
+    {
+        var json = Foreign.Replace("\"schema-id\": 3,", "\"schema-id\": 3, \"identifier-field-ids\": [1],");
+        var table = TableMetadata.Parse(Encoding.UTF8.GetBytes(json));
+        var wider = new StructType([.. table.Schema.Fields, .. OtherColumns.Fields]);
+        table = table with { Schemas = [new TableSchema(2, wider), table.Schema] };
+
+        var change = TableChange.Of(table).WithSchema(table, wider);
+
+        Assert.Contains("\"identifier-field-ids\":[1]", change.ToJson().ToJsonString());
+    }
+
     [Theory]
     [InlineData(86_399_999_999, 0, 23)]
     [InlineData(86_400_000_000, 1, 24)]
