@@ -26,7 +26,6 @@ internal sealed class TableWorker(
 
     private static readonly TimeSpan LedgerInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan BacklogInterval = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan UpkeepInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan LastStatusTimeMax = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<string, TableWriter> _writers = new();
@@ -39,6 +38,8 @@ internal sealed class TableWorker(
         .. _failures.Values.Order(StringComparer.Ordinal),
         .. Conditions().SelectMany(writer => writer.Problems.Select(problem => $"table {writer.Table}: {problem}")),
     ];
+
+    public TimeSpan UpkeepInterval { get; init; } = TimeSpan.FromMinutes(1);
 
     private TimeProvider Time => client.TimeProvider;
 

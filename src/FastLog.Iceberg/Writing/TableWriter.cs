@@ -2,6 +2,7 @@ using FastLog.Client;
 using FastLog.Iceberg.State;
 using FastLog.Iceberg.Status;
 using FastLog.Iceberg.Upkeep;
+using FastLog.Protocol;
 using FastLog.Records;
 using Microsoft.Extensions.Logging;
 
@@ -10,8 +11,8 @@ namespace FastLog.Iceberg.Writing;
 /// <summary>A worker's part in one table, from its construction until it is disposed. No failure ends it.</summary>
 internal sealed class TableWriter : IAsyncDisposable
 {
-    // The least that brokers allow by default. A member that is expelled by mistake loses nothing.
-    private const int SessionTimeoutMs = 6_000;
+    // The range that brokers allow by default. A member that is expelled by mistake loses nothing.
+    private const int SessionTimeoutMsMin = 6_000, SessionTimeoutMsMax = 1_800_000;
 
     private readonly string _name;
     private readonly TableContext _context;
@@ -21,6 +22,7 @@ internal sealed class TableWriter : IAsyncDisposable
     private readonly TableUpkeep _mainUpkeep, _rejectedUpkeep;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _running;
+    private int _sessionTimeoutMs = SessionTimeoutMsMin;
 
     public TableWriter(string name, TableContext context, ClientOptions client, AdminClient admin, PacedThreads threads)
     {
@@ -93,8 +95,15 @@ internal sealed class TableWriter : IAsyncDisposable
             {
                 await OpenAndWriteAsync(stopping);
             }
+            catch (KafkaException e) when (
+                e.ErrorCode == ErrorCode.InvalidSessionTimeout && _sessionTimeoutMs < SessionTimeoutMsMax)
+            {
+                // The answer does not name the brokers' minimum, and reading their configs would need another right.
+                _sessionTimeoutMs = Math.Min(2 * _sessionTimeoutMs, SessionTimeoutMsMax);
+            }
             catch (Exception e) when (!stopping.IsCancellationRequested)
             {
+                _sessionTimeoutMs = SessionTimeoutMsMin;
                 await Condition.BackOffAsync(e, stopping);
             }
         }
@@ -146,10 +155,10 @@ internal sealed class TableWriter : IAsyncDisposable
         // A static member gets its partitions back at once after a restart. That is right only for the same topic.
         GroupInstanceId = $"{_name}-{UuidText.Format(topic.Id)}-{topic.Partitions.Count}",
         AssignmentStrategies = [AssignmentStrategy.CooperativeSticky],
-        SessionTimeoutMs = SessionTimeoutMs,
+        SessionTimeoutMs = _sessionTimeoutMs,
         HeartbeatIntervalMs = 1_000,
         CloseTimeoutMs = 2_000,
-        MetadataAgeMsMax = 15_000,
+        MetadataAgeMsMax = Math.Min(15_000, _client.MetadataAgeMsMax),
         EnableAutoCommit = false,
         InitialPosition = StartPosition.Earliest,
         IsolationLevel = IsolationLevel.ReadCommitted,

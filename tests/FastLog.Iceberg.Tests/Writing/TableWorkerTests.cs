@@ -2,9 +2,11 @@ using System.Collections.Concurrent;
 using FastLog.Client;
 using FastLog.Embedded;
 using FastLog.Iceberg.Catalogs;
+using FastLog.Iceberg.Snapshots;
 using FastLog.Iceberg.State;
 using FastLog.Iceberg.Status;
 using FastLog.Iceberg.Tests.Columns;
+using FastLog.Iceberg.Upkeep;
 using FastLog.Iceberg.Writing;
 using FastLog.Records;
 using FastLog.Testing;
@@ -29,9 +31,11 @@ public sealed class TableWorkerTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _broker = await EmbeddedBroker.StartAsync(cancellationToken: Token);
+        // More than writers ask for at first.
+        var options = new EmbeddedBrokerOptions { Properties = { ["group.min.session.timeout.ms"] = "7000" } };
+        _broker = await EmbeddedBroker.StartAsync(options, Token);
         await _broker.CreateTopicAsync(new EmbeddedTopic(Topic, 2), Token);
-        _client = new ProducerOptions { BootstrapServers = _broker.BootstrapServers };
+        _client = new ProducerOptions { BootstrapServers = _broker.BootstrapServers, MetadataAgeMsMax = 1_000 };
         (_admin, _ledger) = (new AdminClient(_client), new TableLedger(_client));
         await _ledger.CreateTopicAsync(Token);
         await _ledger.PutAsync(Table, Token);
@@ -146,15 +150,8 @@ public sealed class TableWorkerTests : IAsyncLifetime
     public async Task Records_that_took_the_offsets_of_lost_ones_are_not_skipped()
     {
         await ProduceAsync(1);
-        var clusterId = (await _admin.DescribeClusterAsync(Token)).ClusterId!;
-        var topic = await _admin.DescribeTopicAsync(Topic, Token);
-        await _lake.OpenAsync(source: new TableProgress(clusterId, Topic, UuidText.Format(topic.Id))
-        {
-            Offsets = [3, 5],
-            LeaderEpochs = [topic.Partitions[0].LeaderEpoch, -1],
-        });
-        await _broker.Nodes[0].StopAsync();
-        await _broker.Nodes[0].StartAsync(Token);
+        var source = await SourceAsync();
+        await _lake.OpenAsync(source: source with { Offsets = [3, 5], LeaderEpochs = [await EndEpochAsync(), -1] });
         await ProduceAsync(3);
 
         Start("a");
@@ -165,10 +162,116 @@ public sealed class TableWorkerTests : IAsyncLifetime
             after.Gaps.Select(gap => (gap.Partition, gap.FromOffset, gap.ToOffset, gap.Cause)).Order());
     }
 
-    private TableWorker Start(string name)
+    [Fact]
+    public async Task A_commit_in_the_middle_of_a_fetch_has_the_epoch_of_its_last_record()
     {
-        var worker = new TableWorker(
-            name, _client, _ledger, new Lake(_lake.Catalog, _lake.Files), null, new(1, 1 << 24), _lake.Meter);
+        // Rejected records of many days make enough files for an early commit.
+        const int Days = 34;
+        await using (var producer = new Producer(_client))
+        {
+            var unfit = new ProducerRecord { Partition = 0, Headers = [new(new byte[] { 0xFF }, new byte[1])] };
+            for (var day = 0; day < Days; day++)
+            {
+                var timestampMs = DateTimeOffset.UtcNow.AddDays(-day).ToUnixTimeMilliseconds();
+                await producer.ProduceAsync(Topic, unfit with { TimestampMs = timestampMs }, Token);
+            }
+        }
+
+        var epoch = await EndEpochAsync();
+        await ProduceAsync(1);
+
+        Start("a");
+
+        await ReportAsync(report => report is { Rows: 1, Rejected: Days });
+        var table = (await _lake.Catalog.LoadAsync(TestLake.Name, Token))!;
+        var early = table.Snapshots
+            .Select(snapshot => TableProgress.Of(table with { CurrentSnapshotId = snapshot.Id })!.PositionOf(0))
+            .First(position => position.Offset is > 0 and < Days);
+        Assert.Equal(epoch, early.LeaderEpoch);
+    }
+
+    [Fact]
+    public async Task A_discarded_commit_does_not_hide_that_the_winner_read_lost_records()
+    {
+        await ProduceAsync(1);
+        var rival = await _lake.OpenAsync(source: await SourceAsync());
+        rival.Advance.Reached[0] = new Position(4, await EndEpochAsync());
+        await ProduceAsync(3);
+        _lake.Catalog.BeforeCommit = _ =>
+        {
+            _lake.Catalog.BeforeCommit = null;
+            return rival.CommitAsync(Token);
+        };
+
+        Start("a");
+
+        await ReportAsync(report => report is { Rows: 3, Gaps: [{ FromOffset: 1, Cause: GapCause.Truncated }] });
+        Assert.Equal([(0, 1L), (0, 2L), (0, 3L)], await _lake.PlacesAsync());
+    }
+
+    [Fact]
+    public async Task A_running_worker_merges_small_files_and_takes_new_partitions()
+    {
+        var earlier = await _lake.OpenAsync(source: await SourceAsync());
+        await ProduceAsync(UpkeepRules.SimilarFilesMin);
+        for (var offset = 0; offset < UpkeepRules.SimilarFilesMin; offset++)
+        {
+            await TestLake.AppendAsync(earlier, 0, new(offset, []));
+            await earlier.CommitAsync(Token);
+        }
+
+        var places = await _lake.PlacesAsync();
+        Start("a", _lake.Catalog.Own);
+        await Wait.UntilAsync(async () => await _lake.Catalog.LoadAsync(TestLake.Name, Token) is { } table
+            && await new SnapshotReader(_lake.Files).ReadDataFilesAsync(table, Token) is [_]);
+
+        await _admin.CreatePartitionsAsync(Topic, 3, cancellationToken: Token);
+        await Wait.UntilAsync(async () => (await _admin.DescribeTopicAsync(Topic, Token)).Partitions.Count == 3);
+        await ProduceAsync(1, partition: 2);
+
+        await ReportAsync(report => report.Rows > places.Count);
+        Assert.Equal([.. places, (2, 0L)], await _lake.PlacesAsync());
+    }
+
+    [Fact]
+    public async Task A_backlog_of_three_quarters_of_the_retained_bytes_is_announced()
+    {
+        var topic = new EmbeddedTopic("small", 1) { Configs = { ["retention.bytes"] = "1000" } };
+        await _broker.CreateTopicAsync(topic, Token);
+        await using var producer = new Producer(_client);
+        await producer.ProduceAsync(topic.Name, new ProducerRecord(), Token);
+
+        Assert.Null(await WarningAsync(recordBytes: 750));
+        Assert.Contains("retention.bytes", await WarningAsync(recordBytes: 751));
+
+        async Task<string?> WarningAsync(int recordBytes)
+        {
+            var progress = TestLake.Source with { Topic = topic.Name, Rows = 1, ReadBytes = recordBytes };
+            return (await Backlog.ReadAsync(_admin, progress, null, null, nowMs: 0, Token))!.RetentionWarning;
+        }
+    }
+
+    private async Task<TableProgress> SourceAsync() => new(
+        (await _admin.DescribeClusterAsync(Token)).ClusterId!,
+        Topic,
+        UuidText.Format((await _admin.DescribeTopicAsync(Topic, Token)).Id));
+
+    /// <summary>Restarts the broker, and returns the leader epoch that the first partition had.</summary>
+    private async Task<int> EndEpochAsync()
+    {
+        var epoch = (await _admin.DescribeTopicAsync(Topic, Token)).Partitions[0].LeaderEpoch;
+        await _broker.Nodes[0].StopAsync();
+        await _broker.Nodes[0].StartAsync(Token);
+        return epoch;
+    }
+
+    private TableWorker Start(string name, ICatalog? catalog = null)
+    {
+        var lake = new Lake(catalog ?? _lake.Catalog, _lake.Files);
+        var worker = new TableWorker(name, _client, _ledger, lake, null, new(1, 1 << 24), _lake.Meter)
+        {
+            UpkeepInterval = TimeSpan.FromMilliseconds(200),
+        };
         _workers.Add(Task.Run(() => worker.RunAsync(_stop.Token), Token));
         return worker;
     }

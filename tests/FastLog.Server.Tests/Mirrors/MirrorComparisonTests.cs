@@ -231,10 +231,12 @@ public sealed class MirrorComparisonTests : TwoSites
     {
         await StartAsync();
         await Source.WriteAsync(1, "_confluent-ksql");
+        await Source.WriteAsync(1, "_fastlog_tables");
         var shell = new Executable(Here.Folder) { Variables = { ["FASTLOG_BOOTSTRAP_SERVER"] = Here.Address } };
         var create = $"fastlog mirror create m --from {Source.Address}";
 
-        Assert.Matches("left out .*: _confluent-ksql", await shell.SucceedAsync($"{create} --dry-run"));
+        var plan = await shell.SucceedAsync($"{create} --dry-run");
+        Assert.Matches("left out .*: _confluent-ksql, _fastlog_tables", plan);
         await shell.SucceedAsync($"{create} --topics .*");
 
         await Here.UntilCopiedAsync(1, "_confluent-ksql");
