@@ -24,7 +24,8 @@ internal static class ClusterHealthCommand
     {
         var wait = new Option<uint?>("--wait")
         {
-            Description = "Repeat the checks until all pass, for at most this long. Useful for rolling restarts.",
+            Description = "Repeat the checks until all pass, for at most this long. Useful for rolling restarts. "
+                + "Warnings about Iceberg tables are shown, but count as passed.",
             HelpName = "SECONDS",
         };
         var json = ClientCommand.Json();
@@ -39,13 +40,14 @@ internal static class ClusterHealthCommand
             try
             {
                 var report = await CheckAsync(options, cancellationToken).ConfigureAwait(false);
-                while (report.Status != HealthStatus.Ok && Stopwatch.GetElapsedTime(started).TotalSeconds < seconds)
+                while (!AllowsRestart(report) && Stopwatch.GetElapsedTime(started).TotalSeconds < seconds)
                 {
                     await Task.Delay(LookPeriod, cancellationToken).ConfigureAwait(false);
                     report = await CheckAsync(options, cancellationToken).ConfigureAwait(false);
                 }
 
-                return report.Write(parsed.GetValue(json));
+                var exitCode = report.Write(parsed.GetValue(json));
+                return parsed.GetValue(wait) is not null && AllowsRestart(report) ? 0 : exitCode;
             }
             catch (OperationCanceledException)
             {
@@ -147,6 +149,10 @@ internal static class ClusterHealthCommand
             }
         }
     }
+
+    // A table's warning can last for days, and says nothing about whether the next broker may stop.
+    private static bool AllowsRestart(CheckReport report) =>
+        report.Checks.All(check => check.Status == HealthStatus.Ok || check.Name == TableChecks.Name);
 
     // A user who may describe the cluster and not its configs gets all other checks.
     private static async Task<IReadOnlyList<ConfigEntry>> ReadConfigsAsync(

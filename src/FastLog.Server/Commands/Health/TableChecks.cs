@@ -9,7 +9,7 @@ namespace FastLog.Server.Commands.Health;
 /// <summary>The lines of <c>cluster health</c> on Iceberg tables. None fails, since clients are still served.</summary>
 internal static class TableChecks
 {
-    private const string Name = "table";
+    public const string Name = "table";
 
     public static async Task<List<HealthCheck>> ReadAsync(AdminClient admin, CancellationToken cancellation)
     {

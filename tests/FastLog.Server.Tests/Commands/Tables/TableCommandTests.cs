@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using FastLog.Client;
 using FastLog.Cluster.Health;
 using FastLog.Configs;
@@ -52,6 +53,11 @@ public sealed class TableCommandTests : IAsyncLifetime
         await _shell.SucceedAsync("fastlog table pause shop_orders");
         Assert.Matches($@"\nshop_orders +{Topic} +paused +0 +1 +0 ", await _shell.SucceedAsync("fastlog table list"));
         Assert.Equal(HealthStatus.Warning, Assert.Single(await CheckAsync()).Status);
+        var (exitCode, health, _) = await _shell.RunAsync("fastlog cluster health --wait 1");
+        Assert.Matches("warning  table .*paused", health);
+        // The machine may add a warning, as about its free space.
+        Assert.Equal(Regex.IsMatch(health, "warning  (?!table)") ? 3 : 0, exitCode);
+        Assert.True(await _shell.RunAsync("fastlog cluster health") is (3, _, _));
         await _shell.SucceedAsync("fastlog table resume shop_orders");
         await UntilCaughtUpAsync();
 
