@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace FastLog.Interop.Iceberg;
 
 /// <summary>
@@ -6,7 +8,9 @@ namespace FastLog.Interop.Iceberg;
 /// </summary>
 public abstract class EngineTests(string engine)
 {
-    private const int KillsCount = 20;
+    // For each catalog, so twenty for an engine.
+    private static readonly int KillsCount =
+        int.Parse(Environment.GetEnvironmentVariable("FASTLOG_TEST_TABLE_KILLS") ?? "10", CultureInfo.InvariantCulture);
 
     private readonly LakeScripts _scripts = new(engine);
 
@@ -29,20 +33,19 @@ public abstract class EngineTests(string engine)
         await using var run = new TableRun(_scripts);
         string[] settings = [$"iceberg.warehouse.url=s3://{SeaweedServer.Bucket}/tables", .. seaweed.Settings];
         await run.StartAsync(settings);
-        run.StartWorker(settings);
+        await run.StartWorkerAsync(settings);
 
         await EvolveAndKillAsync(
-            run, kill => kill % 4 == 0 ? run.KillAndRestartBrokerAsync() : run.KillAndRestartWorkerAsync());
+            run, kill => kill % 2 == 0 ? run.KillAndRestartBrokerAsync() : run.KillAndRestartWorkerAsync());
 
         await run.CheckAsync(seaweed.EngineProperties);
     }
 
     private static async Task EvolveAndKillAsync(TableRun run, Func<int, Task> killAsync)
     {
-        await run.CatchUpAsync();
         for (var kill = 1; kill <= KillsCount; kill++)
         {
-            await run.ProduceUntilCommitAsync(kill switch { < 6 => [1], < 12 => [2, 1], _ => [2, 3, 2, 1] });
+            await run.ProduceUntilCommitAsync(kill switch { < 4 => [1], < 7 => [2, 1], _ => [2, 3, 2, 1] });
             await killAsync(kill);
         }
     }

@@ -87,6 +87,12 @@ internal sealed class SeaweedServer : IAsyncDisposable
     {
         await _process.DisposeAsync();
         _data.Dispose();
+
+        // No flag moves these sockets.
+        foreach (var (flag, port) in _ports.Where(one => one.Key.EndsWith("grpc", StringComparison.Ordinal)))
+        {
+            File.Delete($"/tmp/seaweedfs-{flag.Split('.')[0]}-grpc-{port}.sock");
+        }
     }
 
     private async Task CreateBucketsAsync()

@@ -17,7 +17,12 @@ internal sealed class TableRun(LakeScripts scripts, string? catalogUrl = null) :
 
     private readonly string _registryUrl = $"http://127.0.0.1:{LoopbackPort.Free()}";
     private readonly string _httpUrl = $"http://127.0.0.1:{LoopbackPort.Free()}";
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false })
+    {
+        // A kill would break a pooled connection.
+        DefaultRequestHeaders = { ConnectionClose = true },
+    };
+
     private readonly ScratchDirectory _files = new();
     private readonly ConcurrentQueue<string> _answers = [];
     private Dictionary<string, long> _rowsWanted = [];
@@ -57,13 +62,15 @@ internal sealed class TableRun(LakeScripts scripts, string? catalogUrl = null) :
                 TestRunPaths.Server,
                 ["table", "create", topic, "--values", values, "--commit-interval-ms", "200", "-b", Servers]);
         }
+
+        await CatchUpAsync();
     }
 
     /// <summary>Starts a writer in a process of its own.</summary>
-    public void StartWorker(params string[] settings)
+    public Task StartWorkerAsync(params string[] settings)
     {
         File.WriteAllLines(WorkerFile, [$"iceberg.schema.registry.url={_registryUrl}", .. settings]);
-        _worker = LaunchWorker();
+        return LaunchWorkerAsync();
     }
 
     /// <summary>Writes a round of transactions, whose records take these versions of the schemas in turn.</summary>
@@ -88,21 +95,13 @@ internal sealed class TableRun(LakeScripts scripts, string? catalogUrl = null) :
     public async Task KillAndRestartWorkerAsync()
     {
         await _worker!.DisposeAsync();
-        _worker = LaunchWorker();
+        await LaunchWorkerAsync();
     }
 
     public async Task KillAndRestartBrokerAsync()
     {
         await _broker!.KillAsync();
         await _broker.RestartAsync();
-    }
-
-    public async Task CatchUpAsync()
-    {
-        foreach (var (table, wanted) in _rowsWanted)
-        {
-            await UntilAsync($"{wanted} rows in {table}", async () => await RowsAsync(table) >= wanted);
-        }
     }
 
     /// <summary>Has the engine compare the tables with the topics.</summary>
@@ -127,8 +126,28 @@ internal sealed class TableRun(LakeScripts scripts, string? catalogUrl = null) :
         }
     }
 
-    private RunningProgram LaunchWorker() =>
-        RunningProgram.Start(TestRunPaths.Server, ["table", "run", "--config", WorkerFile, "-b", Servers], _ => { });
+    // Killing a worker that has no partitions yet would interrupt nothing.
+    private async Task LaunchWorkerAsync()
+    {
+        string[] arguments = ["table", "run", "--config", WorkerFile, "-b", Servers];
+        _worker = RunningProgram.Start(TestRunPaths.Server, arguments, _ => { });
+        var name = $"-{_worker.ProcessId}-";
+        await using var admin = new AdminClient(new ClientOptions { BootstrapServers = Servers });
+        foreach (var topic in Topics)
+        {
+            await UntilAsync($"the worker's share of {topic}", async () =>
+                (await admin.DescribeGroupAsync($"fastlog-table-{topic}")).Members.Any(member =>
+                    member.InstanceId!.Contains(name, StringComparison.Ordinal) && member.Assignment.Count > 0));
+        }
+    }
+
+    private async Task CatchUpAsync()
+    {
+        foreach (var (table, wanted) in _rowsWanted)
+        {
+            await UntilAsync($"{wanted} rows in {table}", async () => await RowsAsync(table) >= wanted);
+        }
+    }
 
     // 0 while the catalog lacks the table, or is starting.
     private async Task<long> RowsAsync(string table)
@@ -147,7 +166,7 @@ internal sealed class TableRun(LakeScripts scripts, string? catalogUrl = null) :
 
     private async Task UntilAsync(string what, Func<Task<bool>> condition)
     {
-        for (var watch = Stopwatch.StartNew(); !await condition(); await Task.Delay(100))
+        for (var watch = Stopwatch.StartNew(); !await condition(); await Task.Delay(200))
         {
             Assert.True(_broker!.IsRunning && _producer!.IsRunning && _worker?.IsRunning != false, "A process ended.");
             Assert.True(watch.Elapsed < 6 * Wait.Limit, $"Waited in vain for {what}.");

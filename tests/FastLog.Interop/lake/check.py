@@ -9,7 +9,6 @@ import json
 import sys
 
 from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, TopicPartition
-from confluent_kafka.schema_registry import SchemaRegistryClient
 from confluent_kafka.serialization import MessageField, SerializationContext
 
 import engines
@@ -86,7 +85,7 @@ def main(engine_name, servers, registry_url, catalog):
     properties = json.loads(catalog)
     assert servers and registry_url and properties["uri"]
     engine = getattr(engines, engine_name)(properties)
-    formats = {format.topic: format for format in orders.formats(SchemaRegistryClient({"url": registry_url}))}
+    formats = {format.topic: format for format in orders.formats(registry_url)}
     tables = collections.defaultdict(list)
     for record in consume(servers, formats):
         table, row = table_and_row(formats[record.topic()], record)

@@ -8,6 +8,7 @@ import decimal
 import functools
 import json
 
+from confluent_kafka.schema_registry import SchemaRegistryClient
 from confluent_kafka.schema_registry.avro import AvroDeserializer, AvroSerializer
 from confluent_kafka.schema_registry.json_schema import JSONSerializer
 from confluent_kafka.schema_registry.protobuf import ProtobufDeserializer, ProtobufSerializer
@@ -197,5 +198,8 @@ def renamed(row):
     return {"remark" if name == "note" else name: value for name, value in row.items()}
 
 
-def formats(registry):
+def formats(registry_url):
+    # A registry refuses requests for a while after its broker has started.
+    registry = SchemaRegistryClient({"url": registry_url, "max.retries": 60, "retries.max.wait.ms": 2000})
+    registry.set_compatibility(level="NONE")
     return [Raw(), Avro(registry), Protobuf(registry), Json(registry)]

@@ -9,7 +9,6 @@ import json
 import sys
 
 from confluent_kafka import Producer
-from confluent_kafka.schema_registry import SchemaRegistryClient
 from confluent_kafka.serialization import MessageField, SerializationContext
 
 import orders
@@ -20,9 +19,7 @@ HEADERS = [[], [("trace", b"\xff\x00")], [("twice", b""), ("twice", None), ("é"
 
 servers, registry_url = sys.argv[1:]
 assert servers and registry_url
-registry = SchemaRegistryClient({"url": registry_url})
-registry.set_compatibility(level="NONE")
-formats = orders.formats(registry)
+formats = orders.formats(registry_url)
 producer = Producer({
     "bootstrap.servers": servers, "transactional.id": "orders", "transaction.timeout.ms": 900_000,
     "compression.type": "lz4", "reconnect.backoff.ms": 20, "reconnect.backoff.max.ms": 100, "retry.backoff.ms": 10,
@@ -54,6 +51,10 @@ def begin(versions, count):
     producer.flush()
     return rows
 
+
+# Registers all schemas before a kill can break the connection to the registry.
+for format, version in itertools.product(formats, [1, 2, 3]):
+    record(format, 0, version)
 
 producer.init_transactions()
 committed, undecided = collections.Counter(), begin([1], 6)
