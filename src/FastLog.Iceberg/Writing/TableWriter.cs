@@ -24,6 +24,9 @@ internal sealed class TableWriter : IAsyncDisposable
     private readonly Task _running;
     private int _sessionTimeoutMs = SessionTimeoutMsMin;
 
+    // Kept until the table opens, so that a new table reports what retention deletes meanwhile as a gap.
+    private TableProgress? _start;
+
     public TableWriter(string name, TableContext context, ClientOptions client, AdminClient admin, PacedThreads threads)
     {
         (_name, _context, _client, _admin, _threads) = (name, context, client, admin, threads);
@@ -122,7 +125,9 @@ internal sealed class TableWriter : IAsyncDisposable
         {
             Offsets = await LogStartsAsync(topic, stopping),
         };
-        var tables = await TablePair.OpenAsync(_context, source, stopping);
+        _start = _start is { } earlier && earlier.TopicId == source.TopicId ? earlier : source;
+        var tables = await TablePair.OpenAsync(_context, _start, stopping);
+        _start = null;
         (Condition.Location, Condition.Progress) = (tables.Main.Location, tables.Progress);
         _client.Logger.LogInformation(
             "table {Table}: writing topic {Topic} to {Location}", Definition.Name, topic.Name, tables.Main.Location);

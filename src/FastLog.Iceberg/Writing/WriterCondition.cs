@@ -44,7 +44,9 @@ internal sealed class WriterCondition(TableContext context, ILogger logger)
 
     public void Fail(WriterActivity activity, Exception failure)
     {
-        var text = activity == WriterActivity.Upkeep ? $"upkeep fails: {failure.Message}" : failure.Message;
+        var text = activity == WriterActivity.Upkeep ? $"upkeep fails: {failure.Message}"
+            : failure is SchemaRegistryException { Status: > 0 } ? $"schema registry: {failure.Message}"
+            : failure.Message;
         text = text[..Math.Min(text.Length, ErrorCharsMax)];
         context.Metrics.CountError(Table);
         if (_errors.GetValueOrDefault(activity) != text)

@@ -9,6 +9,7 @@ using FastLog.Iceberg.Tests.Columns;
 using FastLog.Iceberg.Upkeep;
 using FastLog.Iceberg.Writing;
 using FastLog.Records;
+using FastLog.Schemas.Rest;
 using FastLog.Testing;
 
 namespace FastLog.Iceberg.Tests.Writing;
@@ -124,6 +125,32 @@ public sealed class TableWorkerTests : IAsyncLifetime
 
         Task<Backlog?> ReadAsync(int partition, Backlog? previous, int minutes) => Backlog.ReadAsync(
             _admin, TestLake.Source, [new(Topic, partition)], previous, nowMs + (minutes * 60_000), Token);
+    }
+
+    [Fact]
+    public async Task Records_that_expire_before_a_new_table_can_be_stored_are_a_gap()
+    {
+        await ProduceAsync(4);
+        await _admin.DeleteRecordsAsync(new TopicAndPartition(Topic, 0), 1, Token);
+        _lake.Files.BeforeWrite = _ => throw new IOException("slow down");
+        Start("a");
+        await ReportAsync(report => report is { Error: "a: slow down", Location: null });
+
+        await _admin.DeleteRecordsAsync(new TopicAndPartition(Topic, 0), 3, Token);
+        _lake.Files.BeforeWrite = null;
+
+        var gap = Assert.Single((await ReportAsync(report => report.Rows == 1)).Gaps);
+        Assert.Equal((1L, 3L, GapCause.Deleted), (gap.FromOffset, gap.ToOffset, gap.Cause));
+    }
+
+    [Fact]
+    public async Task A_refused_login_names_the_registry()
+    {
+        _lake.Files.BeforeWrite = _ => throw new SchemaRegistryException(401, 401, "Log in.");
+
+        Start("a");
+
+        await ReportAsync(report => report.Error == "a: schema registry: Log in.");
     }
 
     [Fact]

@@ -25,14 +25,14 @@ internal static class TableChecks
         }
     }
 
-    private static HealthCheck Of(TableDocument table)
+    public static HealthCheck Of(TableDocument table)
     {
         var state = TableOutput.Sentence(table) + (table.Rejected > 0 ? $", {table.Rejected} record(s) rejected" : "");
-        var more = table.Problems.Count > 1 ? $" (and {table.Problems.Count - 1} more)" : "";
+        var problems = string.Join("; ", table.Problems.Select(problem => problem.TrimEnd('.')));
         return table switch
         {
-            { Problems: [var first, ..] } => HealthCheck.Warning(
-                Name, $"{state}; {first}{more}", $"'fastlog table describe {table.Name}' shows the details."),
+            { Problems.Count: > 0 } => HealthCheck.Warning(
+                Name, $"{state}; {problems}", $"'fastlog table describe {table.Name}' shows the details."),
             { State: TableState.Paused } => HealthCheck.Warning(
                 Name, state, $"Run 'fastlog table resume {table.Name}' before retention deletes unwritten records."),
             _ => HealthCheck.Ok(Name, state),
