@@ -53,11 +53,19 @@ internal sealed class BrokerProcess : IAsyncDisposable
     /// <summary>The kernel's list of what the process has mapped, assemblies included.</summary>
     public string MappedFiles => File.ReadAllText($"/proc/{_process.Id}/maps");
 
+    /// <summary>Environment variables besides those of this process.</summary>
+    private IReadOnlyDictionary<string, string>? Variables { get; init; }
+
     /// <summary>Starts a broker on an empty directory and waits until it takes connections.</summary>
     /// <param name="overrides">Properties as <c>key=value</c>, on top of port and directory; there is no HTTP unless
     /// <c>http.listeners</c> is among them.</param>
     public static Task<BrokerProcess> StartAsync(params string[] overrides) =>
         LaunchAsync(new BrokerProcess(broker => Arguments(broker.Port, broker.Data.Path, overrides)));
+
+    /// <summary>Starts a broker as <see cref="StartAsync"/> does, with more environment variables.</summary>
+    public static Task<BrokerProcess> StartWithVariablesAsync(
+        IReadOnlyDictionary<string, string> variables, params string[] overrides) => LaunchAsync(
+        new BrokerProcess(broker => Arguments(broker.Port, broker.Data.Path, overrides)) { Variables = variables });
 
     /// <summary>
     /// Starts a broker as <see cref="StartAsync"/> does, with its data in memory. A test that kills its broker needs a
@@ -202,7 +210,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
         _process = new Process
         {
             StartInfo = ExternalProgram.StartInfo(
-                TestRunPaths.Server, ["server", .. _arguments]),
+                TestRunPaths.Server, ["server", .. _arguments], Variables),
         };
         _process.OutputDataReceived += (_, e) => lines.Add(e.Data);
         _process.ErrorDataReceived += (_, e) =>

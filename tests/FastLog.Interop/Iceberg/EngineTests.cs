@@ -45,7 +45,8 @@ public abstract class EngineTests(string engine)
     {
         for (var kill = 1; kill <= KillsCount; kill++)
         {
-            await run.ProduceUntilCommitAsync(kill switch { < 4 => [1], < 7 => [2, 1], _ => [2, 3, 2, 1] });
+            var third = 3 * (kill - 1) / KillsCount;
+            await run.ProduceUntilCommitAsync(third switch { 0 => [1], 1 => [2, 1], _ => [2, 3, 2, 1] });
             await killAsync(kill);
         }
     }

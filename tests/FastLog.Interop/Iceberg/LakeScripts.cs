@@ -13,6 +13,7 @@ internal sealed class LakeScripts
     private static readonly Dictionary<string, string> Variables = new()
     {
         ["NODE_PATH"] = NodeModules,
+        ["PYTHONDONTWRITEBYTECODE"] = "", // Compiling the libraries takes seconds.
         ["PYTHONPYCACHEPREFIX"] = Path.Combine(Artifacts, "pyiceberg", "compiled"),
         ["no_proxy"] = "127.0.0.1",
     };

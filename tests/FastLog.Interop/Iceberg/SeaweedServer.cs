@@ -60,6 +60,7 @@ internal sealed class SeaweedServer : IAsyncDisposable
 
     private Dictionary<string, string> Variables => new()
     {
+        ["GOGC"] = "400",
         ["HOME"] = _data.Path,
         ["TMPDIR"] = _data.Path,
         ["AWS_ACCESS_KEY_ID"] = KeyId,

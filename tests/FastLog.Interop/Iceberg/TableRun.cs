@@ -15,6 +15,9 @@ internal sealed class TableRun(LakeScripts scripts, string? catalogUrl = null) :
 {
     private static readonly string[] Topics = ["raw", "avro", "protobuf", "json"];
 
+    // The processes are killed before recompiling their code would pay.
+    private static readonly Dictionary<string, string> ShortLived = new() { ["DOTNET_TC_CallCountThreshold"] = "8000" };
+
     private readonly string _registryUrl = $"http://127.0.0.1:{LoopbackPort.Free()}";
     private readonly string _httpUrl = $"http://127.0.0.1:{LoopbackPort.Free()}";
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false })
@@ -26,6 +29,7 @@ internal sealed class TableRun(LakeScripts scripts, string? catalogUrl = null) :
     private readonly ScratchDirectory _files = new();
     private readonly ConcurrentQueue<string> _answers = [];
     private Dictionary<string, long> _rowsWanted = [];
+    private int _roundsCount;
     private BrokerProcess? _broker;
     private RunningProgram? _producer;
     private RunningProgram? _worker;
@@ -39,7 +43,7 @@ internal sealed class TableRun(LakeScripts scripts, string? catalogUrl = null) :
     /// <summary>Starts the broker, writes the first records, and only then creates the tables.</summary>
     public async Task StartAsync(params string[] settings)
     {
-        _broker = await BrokerProcess.StartAsync(
+        _broker = await BrokerProcess.StartWithVariablesAsync(ShortLived,
         [
             $"http.listeners={_httpUrl}", $"schema.registry.listeners={_registryUrl}", "log.retention.ms=-1",
             "offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1", ScratchDirectory.SmallJournal,
@@ -85,11 +89,10 @@ internal sealed class TableRun(LakeScripts scripts, string? catalogUrl = null) :
     /// <summary>Writes a round, and returns when one table has grown. The others commit at about that time.</summary>
     public async Task ProduceUntilCommitAsync(params int[] versions)
     {
-        var before = await AllRowsAsync();
+        var table = Topics[_roundsCount++ % Topics.Length];
+        var before = await RowsAsync(table);
         await ProduceAsync(versions);
-        await UntilAsync("a commit", async () => await AllRowsAsync() > before);
-
-        async Task<long> AllRowsAsync() => (await Task.WhenAll(Topics.Select(RowsAsync))).Sum();
+        await UntilAsync("a commit", async () => await RowsAsync(table) > before);
     }
 
     public async Task KillAndRestartWorkerAsync()
@@ -130,7 +133,7 @@ internal sealed class TableRun(LakeScripts scripts, string? catalogUrl = null) :
     private async Task LaunchWorkerAsync()
     {
         string[] arguments = ["table", "run", "--config", WorkerFile, "-b", Servers];
-        _worker = RunningProgram.Start(TestRunPaths.Server, arguments, _ => { });
+        _worker = RunningProgram.Start(TestRunPaths.Server, arguments, _ => { }, ShortLived);
         var name = $"-{_worker.ProcessId}-";
         await using var admin = new AdminClient(new ClientOptions { BootstrapServers = Servers });
         foreach (var topic in Topics)

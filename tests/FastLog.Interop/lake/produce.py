@@ -34,7 +34,8 @@ def record(format, number, version):
     if format.topic != "raw" and version == 3:
         return "unfit type", value
     if format.topic != "raw" and number % 37 == 5:
-        return "unfit bytes", [b"no id", value[:-1], b"\0\0\0\x7f\x7f" + value[5:]][number % 3]
+        unknown_id = b"\0\0\0\x7f\x7f" + value[5:]
+        return "unfit bytes", unknown_id if number == 5 else value[:-1] if number % 2 else b"no id"
     return f"{version} {number}", value
 
 
