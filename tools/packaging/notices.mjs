@@ -68,9 +68,10 @@ function* textsOfParquet(mitTerms) {
   yield `${contains} Apache Arrow and Apache Thrift, developed at The Apache Software Foundation, under the Apache `
     + "License 2.0. Arrow's LICENSE.txt and NOTICE.txt name the code of others within it: https://arrow.apache.org";
   yield `${contains} Brotli (Copyright the Brotli Authors), mimalloc (Copyright Microsoft Corporation, Daan Leijen) `
-    + `and RapidJSON (Copyright THL A29 Limited and Milo Yip), under these terms:\n\n${mitTerms}`;
+    + `and RapidJSON (Copyright THL A29 Limited, a Tencent company, and Milo Yip), under these terms:\n\n${mitTerms}`;
   yield `${contains} Snappy (Copyright Google Inc.), double-conversion (Copyright the V8 project authors) and xsimd `
-    + "(Copyright QuantStack and its other authors), under these terms, with those holders for the University:\n\n"
+    + "(Copyright Johan Mabille, Sylvain Corlay, Wolf Vollprecht, Martin Renou, QuantStack, Serge Guelton and its "
+    + "other authors), under these terms, with those holders for the University:\n\n"
     + read("/usr/share/common-licenses/BSD");
   for (const original of compiledIntoParquet) {
     yield `${contains} what Debian has as ${original}:\n\n${readDebianNotice("ParquetSharp", original)}`;
