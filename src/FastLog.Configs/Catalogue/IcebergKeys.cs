@@ -9,6 +9,8 @@ namespace FastLog.Configs.Catalogue;
 /// </summary>
 internal static class IcebergKeys
 {
+    private const string NoLogin = "the writers of tables do not log in as intended";
+
     public static ConfigDefinition[] All { get; } =
     [
         BooleanKey(IcebergConfig.WriterKey, "true", Medium, ReadOnly,
@@ -26,23 +28,24 @@ internal static class IcebergKeys
         TextKey(IcebergConfig.RegistryKey, null, Any, Low, ReadOnly,
             "URLs of a schema registry other than the cluster's own, separated by commas.").Used(),
         PasswordKey(IcebergConfig.RegistryUserKey, Low, ReadOnly,
-            "USER:PASSWORD for the registry of iceberg.schema.registry.url.").Used(),
+            "USER:PASSWORD for the registry of iceberg.schema.registry.url.").Protecting(NoLogin).Used(),
         TextKey(RestCatalogConfig.UrlKey, null, Any, Medium, ReadOnly,
             "URL of the REST catalog to commit to, without /v1. If it is not set, FastLog keeps the catalog.").Used(),
         TextKey(RestCatalogConfig.WarehouseKey, null, Any, Medium, ReadOnly,
             "The warehouse to ask the REST catalog for, as that catalog names it.").Used(),
         PasswordKey(RestCatalogConfig.TokenKey, Medium, ReadOnly,
-            "Bearer token for the REST catalog.").Used(),
+            "Bearer token for the REST catalog.").Protecting(NoLogin).Used(),
         TextKey(RestCatalogConfig.ClientIdKey, null, Any, Medium, ReadOnly,
-            "Id of the OAuth client that logs in to the REST catalog.").Used(),
+            "Id of the OAuth client that logs in to the REST catalog.").Protecting(NoLogin).Used(),
         PasswordKey(RestCatalogConfig.ClientSecretKey, Medium, ReadOnly,
-            "Secret of that OAuth client.").Used(),
+            "Secret of that OAuth client.").Protecting(NoLogin).Used(),
         TextKey(RestCatalogConfig.TokenUrlKey, null, Any, Low, ReadOnly,
-            "Where the OAuth client gets its tokens. By default the catalog's /v1/oauth/tokens.").Used(),
+            "Where the OAuth client gets its tokens. By default the catalog's /v1/oauth/tokens.")
+            .Protecting(NoLogin).Used(),
         TextKey(RestCatalogConfig.ScopeKey, "catalog", Any, Low, ReadOnly,
-            "The scope that the OAuth client requests.").Used(),
+            "The scope that the OAuth client requests.").Protecting(NoLogin).Used(),
         TextKey(RestCatalogConfig.SigV4ServiceKey, null, Any, Medium, ReadOnly,
             "Sign requests to the REST catalog for this AWS service, such as glue or s3tables, with the region and "
-            + "credentials of S3.").Used(),
+            + "credentials of S3.").Protecting(NoLogin).Used(),
     ];
 }
