@@ -1,3 +1,5 @@
+using FastLog.Client.Consuming;
+
 namespace FastLog.Client;
 
 /// <summary>What was asked of one partition: an answer that finds the partition elsewhere is dropped.</summary>
@@ -14,6 +16,8 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
 
     // What the reader has and has not given back, in the order of offsets.
     private readonly List<FetchedRecords> _lent = [];
+
+    private readonly DeliveredEpochs _epochs = new();
 
     // The leader epoch in which the log was last known to reach FetchOffset.
     private int _validatedEpoch = -1;
@@ -89,7 +93,7 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
     }
 
     /// <summary>The leader epoch of the record before <see cref="Position"/>, or -1.</summary>
-    public int PositionEpoch { get; private set; } = -1;
+    public int PositionEpoch => _epochs.Before(Position);
 
     /// <summary>The end as of the last fetch, or -1.</summary>
     public long HighWatermark { get; set; } = Unknown;
@@ -110,6 +114,9 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
 
     public int Failures { get; set; }
 
+    /// <summary>A position among the delivered records, with the leader epoch of the record before it.</summary>
+    public OffsetAndMetadata At(long position) => new(position, _epochs.Before(position));
+
     /// <summary>Goes where the application wants to read from.</summary>
     public void SeekTo(StartPosition start, int leaderEpoch = -1)
     {
@@ -128,7 +135,8 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
         Start = start.Offset is null ? start : null;
         FetchOffset = start.Offset ?? Unknown;
         Position = FetchOffset;
-        PositionEpoch = leaderEpoch;
+        _epochs.Clear();
+        _epochs.Assign(Position - 1, leaderEpoch);
         FetchEpoch = leaderEpoch;
         _validatedEpoch = -1;
         progress?.MoveTo(Position, leaderEpoch);
@@ -161,8 +169,8 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
         Generation++;
         Start = null;
         FetchOffset = offset;
-        FetchEpoch = PositionEpoch;
         Position = offset;
+        FetchEpoch = PositionEpoch;
     }
 
     /// <summary>The leader has all that was read, or cannot tell.</summary>
@@ -174,7 +182,7 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
     {
         if (endOffset < Position)
         {
-            PositionEpoch = leaderEpoch;
+            _epochs.Assign(endOffset - 1, leaderEpoch);
             _lent.ForEach(records => records.ValidUntil = Math.Min(records.ValidUntil, endOffset));
             progress?.Truncate(endOffset, leaderEpoch);
         }
@@ -256,7 +264,7 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
     public void OnDelivered(FetchedRecords records)
     {
         _lent.Add(records);
+        _epochs.Add(Position, records.Bytes, records.LeaderEpoch);
         Position = records.NextOffset;
-        PositionEpoch = records.LeaderEpoch;
     }
 }

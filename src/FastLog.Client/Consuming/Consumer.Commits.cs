@@ -108,9 +108,9 @@ public sealed partial class Consumer
         {
             foreach ((TopicAndPartition name, AssignedPartition partition) in _assigned)
             {
-                if (partition.Taken >= 0)
+                if (partition.At(partition.Taken) is { Offset: >= 0 } taken)
                 {
-                    partition.Progress!.ConfirmUpTo(partition.Taken, partition.PositionEpoch);
+                    partition.Progress!.ConfirmUpTo(taken.Offset, taken.LeaderEpoch);
                     positions[name] = partition.Progress.Confirmed;
                 }
             }
@@ -238,9 +238,8 @@ public sealed partial class Consumer
 
             foreach ((TopicAndPartition name, AssignedPartition partition) in _assigned)
             {
-                OffsetAndMetadata offset = partition.Progress!.NotBelowExplicit(_commitsFirst
-                    ? new OffsetAndMetadata(partition.Taken, partition.PositionEpoch)
-                    : partition.Progress.Finished);
+                OffsetAndMetadata offset = partition.Progress!.NotBelowExplicit(
+                    partition.At(_commitsFirst ? partition.Taken : partition.Progress.FinishedOffset));
                 if (offset.Offset >= 0 && offset.Offset != partition.Progress.Committed)
                 {
                     due[name] = offset;

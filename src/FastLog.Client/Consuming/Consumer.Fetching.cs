@@ -200,7 +200,7 @@ public sealed partial class Consumer
     {
         bool isCut = partition.TakeBack(records);
         bool isProcessed = partition.Progress is { } progress && (isCut
-            ? progress.CutBack(records.LoanNumber, records.TakenUntil)
+            ? progress.CutBack(records.LoanNumber, partition.Position, partition.PositionEpoch)
             : progress.GiveBack(records.LoanNumber));
         if (isProcessed)
         {

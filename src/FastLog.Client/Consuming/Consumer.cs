@@ -276,7 +276,8 @@ public sealed partial class Consumer : IAsyncDisposable
                 return false;
             }
 
-            records.Assigned.Progress?.ConfirmUpTo(records.TakenUntil, records.LeaderEpoch);
+            var taken = records.Assigned.At(records.TakenUntil);
+            records.Assigned.Progress?.ConfirmUpTo(taken.Offset, taken.LeaderEpoch);
             return true;
         }
     }

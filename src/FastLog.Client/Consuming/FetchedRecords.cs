@@ -64,6 +64,9 @@ public sealed partial class FetchedRecords : IDisposable
     /// <summary>From here on the log has lost these records since they were lent. Guarded by the consumer's lock.</summary>
     internal long ValidUntil { get; set; }
 
+    /// <summary>The complete batches, as received.</summary>
+    internal ReadOnlySequence<byte> Bytes => _bytes;
+
     /// <summary>Whether some of the records are not taken.</summary>
     internal bool IsPartlyTaken => TakenUntil < NextOffset;
 

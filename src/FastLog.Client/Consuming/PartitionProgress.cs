@@ -20,7 +20,7 @@ internal sealed class PartitionProgress
     public long UnfinishedOffset { get; set; } = long.MaxValue;
 
     /// <summary><see cref="Confirmed"/>, as far as the work on it has ended.</summary>
-    public OffsetAndMetadata Finished => Confirmed with { Offset = Math.Min(Confirmed.Offset, UnfinishedOffset) };
+    public long FinishedOffset => Math.Min(Confirmed.Offset, UnfinishedOffset);
 
     /// <summary>What was committed last, or below 0 when that is not known.</summary>
     public long Committed { get; set; } = Unknown;
@@ -97,7 +97,7 @@ internal sealed class PartitionProgress
 
     /// <summary>Only the records before an offset were taken of what was lent under a number; the rest is read again.
     /// </summary>
-    public bool CutBack(int number, long position)
+    public bool CutBack(int number, long position, int leaderEpoch)
     {
         int index = IndexOf(number);
         if (index < 0)
@@ -106,7 +106,7 @@ internal sealed class PartitionProgress
         }
 
         _loans.RemoveRange(index + 1, _loans.Count - index - 1);
-        Loan loan = _loans[index] with { NextOffset = position };
+        Loan loan = _loans[index] with { NextOffset = position, LeaderEpoch = leaderEpoch };
         _loans[index] = loan;
         if (position < _processed.Offset)
         {

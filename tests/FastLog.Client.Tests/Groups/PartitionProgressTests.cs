@@ -23,7 +23,7 @@ public class PartitionProgressTests
         PartitionProgress progress = new();
         int number = progress.Lend(10, 0);
         progress.ConfirmUpTo(10, 0);
-        Assert.True(progress.CutBack(number, 5));
+        Assert.True(progress.CutBack(number, 5, 0));
         progress.Confirm();
         Assert.Equal(5, progress.Confirmed.Offset);
     }
