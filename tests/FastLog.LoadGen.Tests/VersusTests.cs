@@ -102,6 +102,21 @@ public sealed class VersusTests
         Assert.Throws<FormatException>(() => Read("--versus --earlier old --peer earlier=127.0.0.1:1"));
     }
 
+    [Theory]
+    [InlineData("--scenario queue-1w-single --scenario requests-fsync", "queue-1w-single")]
+    [InlineData("--scenario tls-handshakes --scenario acls-requests", "tls-handshakes, acls-requests")]
+    [InlineData("--scenario start", "start")]
+    [InlineData("--cluster --scenario leader-kills", "leader-kills")]
+    public void Scenarios_that_ignore_an_earlier_build_are_named(string line, string names)
+    {
+        Assert.Equal($"These scenarios ignore --earlier: {names}.", Read($"--earlier old {line}").EarlierIgnoredNote());
+        Assert.Null(Read(line).EarlierIgnoredNote());
+    }
+
+    [Fact]
+    public void Scenarios_that_run_an_earlier_build_need_no_note() =>
+        Assert.Null(Read("--earlier old --scenario requests-fsync").EarlierIgnoredNote());
+
     [Fact]
     public void Each_node_of_a_cluster_can_have_a_disk_of_its_own()
     {

@@ -65,6 +65,19 @@ internal sealed record SuiteOptions
         return names.Count == 0 ? table : [.. table.Where(scenario => names.Any(name => Matches(name, scenario)))];
     }
 
+    /// <summary>A line that names the scenarios that ignore <see cref="EarlierServer"/>; null when none does.</summary>
+    public string? EarlierIgnoredNote()
+    {
+        string[] names = [.. Scenarios.Where(IgnoresEarlier).Select(scenario => scenario.Name)];
+        return EarlierServer is null || names.Length == 0
+            ? null
+            : $"These scenarios ignore --earlier: {string.Join(", ", names)}.";
+    }
+
+    // Queues and protections have comparisons of their own; faults and starts drive only this build's processes.
+    private static bool IgnoresEarlier(Scenario scenario) =>
+        scenario.Load is { Type: LoadType.Queue or LoadType.Start } or { Guard: not Guard.None } or { IsFault: true };
+
     private static bool Matches(string pattern, Scenario scenario) =>
         FileSystemName.MatchesSimpleExpression(pattern, scenario.Name, ignoreCase: false);
 }

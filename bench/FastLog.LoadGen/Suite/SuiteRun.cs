@@ -56,6 +56,11 @@ internal sealed class SuiteRun(SuiteOptions options)
             PeerPrograms.Require(kind);
         }
 
+        if (options.EarlierIgnoredNote() is { } note)
+        {
+            _progress.Note(note);
+        }
+
         DateTimeOffset date = DateTimeOffset.UtcNow;
         string loadAverage = Surroundings.LoadAverage();
         string commit = await Surroundings.CommitAsync(cancellationToken);
