@@ -28,6 +28,9 @@ internal sealed class DiskDevice(TimeProvider time, CoreGauge? cores = null)
     /// <inheritdoc cref="DiskModel.UsableBytesPerSecond"/>
     public double UsableBytesPerSecond => _shares.BytesPerSecond;
 
+    /// <inheritdoc cref="DiskModel.AllowsSaving"/>
+    public bool AllowsSaving => Read(static model => model.AllowsSaving);
+
     /// <inheritdoc cref="DiskModel.PieceBytes"/>
     public int PieceBytes => Read(static model => model.PieceBytes);
 

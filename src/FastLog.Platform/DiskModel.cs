@@ -19,11 +19,15 @@ internal sealed class DiskModel
     private readonly RecentWindows _windows = new();
     private readonly LimitTrust _trust = new();
     private readonly RequestTrials _trials = new();
+    private readonly SavingCheck _saving = new();
 
     public DiskLimit Limit { get; private set; }
 
     /// <inheritdoc cref="DiskLatency.Seconds"/>
     public double LatencySeconds => _latency.Seconds;
+
+    /// <summary>False while the journal is tried, or carries more records than saving bytes did.</summary>
+    public bool AllowsSaving => _saving.AllowsSaving;
 
     /// <summary>The bytes that the planner and the scheduler may ask for in a second; 0 for any number.</summary>
     public double UsableBytesPerSecond => Limit.Bytes * (UsableShare + _trust.ProbedShare);
@@ -43,6 +47,17 @@ internal sealed class DiskModel
     public void NoteCommit(double seconds) => _latency.NoteCommit(seconds);
 
     public void Observe(in DiskWindow window)
+    {
+        // A short turn of the journal would spoil the pairs of windows from which the requests are learned.
+        var isShortTurn = _saving.IsUndecided;
+        _saving.Observe(window);
+        if (!isShortTurn)
+        {
+            FollowLimit(window);
+        }
+    }
+
+    private void FollowLimit(in DiskWindow window)
     {
         _windows.Add(window);
         FollowUpwards(_windows.HeldBytesPerSecond);
@@ -116,7 +131,7 @@ internal sealed class DiskModel
         }
         else if (!saturated.HeldWorkBack)
         {
-            MoveBytes(rate, FallMax, _trials.LearnWithoutSaving(Limit));
+            MoveBytes(rate, FallMax, AllowsSaving ? _trials.LearnWithoutSaving(Limit) : Limit.Requests);
         }
 
         _trials.Remember(saturated, shortfall);

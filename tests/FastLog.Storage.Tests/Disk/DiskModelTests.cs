@@ -69,6 +69,45 @@ public sealed class DiskModelTests
         Assert.InRange(volume.Run(seconds: 60).Megabytes, 59, 65);
     }
 
+    // The journal gives 175 MB/s here, and saving 150 at most.
+    [Theory]
+    [InlineData(0)]
+    [InlineData(175e6)]
+    [InlineData(270e6)]
+    public void The_lower_rate_of_many_small_syncs_does_not_pass_for_the_cap_of_a_disk(double assumedBytes)
+    {
+        var volume = new ModelVolume(seed: 1) { BytesPerSecond = 350e6, WritesPerSecond = 30_000, SegmentSlowdown = 2 };
+        volume.Device.Assume(new(assumedBytes, 0));
+        volume.Run(seconds: 5);
+
+        Assert.InRange(volume.Run(seconds: 30).Megabytes, 168, 180);
+        Assert.InRange(volume.Device.Limit.Bytes, 330e6, 370e6);
+
+        (volume.BytesPerSecond, volume.WritesPerSecond, volume.SegmentSlowdown) = (Usual.Bytes, Usual.Requests, 1);
+        volume.Run(seconds: 15);
+
+        Assert.InRange(volume.Run(seconds: 30).Megabytes, 85, 125);
+    }
+
+    [Theory]
+    [InlineData(false, false, 0)]
+    [InlineData(true, true, 0)]
+    [InlineData(true, false, 3)]
+    public void A_cap_costs_the_journal_few_windows_and_none_while_saving_keeps_up(
+        bool isSaturated, bool heldWorkBack, int expectedCount)
+    {
+        _model.Assume(Usual);
+        var window = new DiskWindow(0.2, Usual.Bytes, isSaturated) { HeldWorkBack = heldWorkBack };
+
+        var journalCount = Enumerable.Range(0, 3_000).Count(_ =>
+        {
+            _model.Observe(window with { SavedShare = _model.AllowsSaving ? 0.5 : 0 });
+            return !_model.AllowsSaving;
+        });
+
+        Assert.Equal(expectedCount, journalCount);
+    }
+
     [Theory]
     [InlineData(40e6)]
     [InlineData(500e6)]

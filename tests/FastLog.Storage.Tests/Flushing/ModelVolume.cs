@@ -39,6 +39,9 @@ internal sealed class ModelVolume
     /// <summary>Whether the times for bytes and for writes add up, as on a disk. A volume has two caps.</summary>
     public bool AddsTimes { get; set; }
 
+    /// <summary>How many times as long a round takes if it syncs any segment.</summary>
+    public double SegmentSlowdown { get; set; } = 1;
+
     public int LogsCount { get; init; } = 96;
 
     /// <summary>The mean of what a log has in a round.</summary>
@@ -97,6 +100,7 @@ internal sealed class ModelVolume
         var forBytes = deviceBytes / BytesPerSecond;
         var forWrites = (directCount + (2 * journalBytes / LargeWriteBytes)) / WritesPerSecond;
         var busySeconds = (AddsTimes ? forBytes + forWrites : Math.Max(forBytes, forWrites))
+            * (directCount > 0 ? SegmentSlowdown : 1)
             * (1 - Jitter + (2 * Jitter * _random.NextDouble()));
         busySeconds += StallShare > 0 && _random.NextDouble() < StallShare ? 0.3 : 0;
         RunStep(busySeconds, deviceBytes);

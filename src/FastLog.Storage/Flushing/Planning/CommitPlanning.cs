@@ -58,7 +58,8 @@ internal sealed class CommitPlanning(PlannerScale scale, DiskDevice device)
         _isOverLimit = writesTwice && _owedSeconds > SavingSecondsMin;
 
         // With fewer requests than one for each entry of the journal, saving costs as much as it gains.
-        _bytesPerWrite = _isOverLimit && BalancedWriteBytes() is var size && size <= scale.EntryBytesMax ? size : null;
+        _bytesPerWrite = _isOverLimit && device.AllowsSaving
+            && BalancedWriteBytes() is var size && size <= scale.EntryBytesMax ? size : null;
         SavesBytes = false;
     }
 
