@@ -18,6 +18,7 @@ internal sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadabl
     private const int ReserveBytesMax = 16 * 1024 * 1024;
     private const int ReservedWritesMin = 3;
     private const int ReservedWritesMax = 16;
+    private const int ReservedDirectWritesMax = 128;
     private const int BacklogBytesMax = 1024 * 1024;
 
     /// <summary>Each reservation lies elsewhere on the device, and a request that spans two counts twice.</summary>
@@ -262,7 +263,7 @@ internal sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadabl
         Math.Clamp(
             _isDirect ? 8 * position : position / 4,
             ReservedWritesMin * writeBytes,
-            Math.Max(ExtentBytes, ReservedWritesMax * writeBytes)),
+            Math.Max(ExtentBytes, (_isDirect ? ReservedDirectWritesMax : ReservedWritesMax) * writeBytes)),
         ReserveBytesMin,
         ReserveBytesMax);
 
