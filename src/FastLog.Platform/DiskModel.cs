@@ -19,7 +19,7 @@ internal sealed class DiskModel
     private readonly RecentWindows _windows = new();
     private readonly LimitTrust _trust = new();
     private readonly RequestTrials _trials = new();
-    private readonly SavingCheck _saving = new();
+    private SavingCheck _saving = new();
 
     public DiskLimit Limit { get; private set; }
 
@@ -39,6 +39,7 @@ internal sealed class DiskModel
     /// <summary>Starts again from what the settings or the last run say.</summary>
     public void Assume(DiskLimit limit)
     {
+        _saving = new();
         SetLimit(limit.Bytes, limit.Requests);
         _trust.Reset(isLimitKnown: limit.Bytes > 0);
         _trials.Reset(areRequestsGiven: limit.Requests > 0);
@@ -54,6 +55,12 @@ internal sealed class DiskModel
         if (!isShortTurn)
         {
             FollowLimit(window);
+        }
+        else if (_saving is { AllowsSaving: false, IsUndecided: false })
+        {
+            // Saving may have lost only because it spent too many requests, so they are learned again from below.
+            Limit = Limit.HasFewRequests ? Limit : DiskLimit.Plausible(Limit.Bytes, requests: 0);
+            _trials.Reset();
         }
     }
 
@@ -131,7 +138,7 @@ internal sealed class DiskModel
         }
         else if (!saturated.HeldWorkBack)
         {
-            MoveBytes(rate, FallMax, AllowsSaving ? _trials.LearnWithoutSaving(Limit) : Limit.Requests);
+            MoveBytes(rate, FallMax, _trials.LearnWithoutSaving(Limit));
         }
 
         _trials.Remember(saturated, shortfall);
@@ -152,5 +159,7 @@ internal sealed class DiskModel
         SetLimit(bytes, requests * bytes / Limit.Bytes);
     }
 
-    private void SetLimit(double bytes, double requests) => Limit = DiskLimit.Plausible(bytes, requests);
+    /// <summary>Nothing is learned about the requests while the planner may not spend them.</summary>
+    private void SetLimit(double bytes, double requests) =>
+        Limit = DiskLimit.Plausible(bytes, AllowsSaving ? requests : Limit.Requests);
 }

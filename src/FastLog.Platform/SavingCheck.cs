@@ -11,6 +11,9 @@ internal sealed class SavingCheck
 {
     /// <summary>It takes this long to measure either plan.</summary>
     private const double MeasuredSeconds = 1;
+
+    /// <summary>The journal may owe a first win to a bad moment of the device, so it soon has to win again.</summary>
+    private const double FirstJournalSeconds = 2.5;
     private const double TurnGrowth = 10;
     private const double TurnSecondsMax = 1_000;
 
@@ -18,7 +21,7 @@ internal sealed class SavingCheck
     private const double LeadMax = 1;
 
     private double _savingTurnSeconds = MeasuredSeconds;
-    private double _journalTurnSeconds = TurnGrowth * MeasuredSeconds;
+    private double _journalTurnSeconds = FirstJournalSeconds;
     private double _usedSeconds;
 
     /// <summary>The rate at which the device must take the journal's bytes to carry what saving has carried.</summary>
@@ -37,9 +40,9 @@ internal sealed class SavingCheck
         {
             MeasureJournal(window, isBusy);
         }
-        else if (!isBusy || !window.IsSaturated || window.HeldWorkBack)
+        else if (!isBusy || !window.IsSaturated || window.HeldWorkBack || window.Seconds > MeasuredSeconds / 2)
         {
-            // The journal's turn would cost latency where saving keeps up with the producers.
+            // The journal's turn would cost latency where saving keeps up. A long window is a stall, and no measure.
             _usedSeconds = Math.Min(_usedSeconds, _savingTurnSeconds - MeasuredSeconds);
         }
         else if (window.SavedShare > Noise)
@@ -68,7 +71,7 @@ internal sealed class SavingCheck
         if (_lead < 0 || _usedSeconds >= _journalTurnSeconds || !(isBusy || hasWon))
         {
             _savingTurnSeconds = hasWon || !isBusy ? MeasuredSeconds : Longer(_savingTurnSeconds);
-            _journalTurnSeconds = Longer(hasWon ? _journalTurnSeconds : MeasuredSeconds);
+            _journalTurnSeconds = hasWon && _lead >= 0 ? Longer(_journalTurnSeconds) : FirstJournalSeconds;
             (AllowsSaving, _usedSeconds) = (true, 0);
         }
     }

@@ -90,6 +90,34 @@ public sealed class DiskModelTests
     }
 
     [Theory]
+    [InlineData(2)]
+    [InlineData(4)]
+    public void Saving_that_lost_to_the_journal_for_too_many_requests_comes_back_with_fewer(double requestsFactor)
+    {
+        var volume = new ModelVolume(seed: 1) { LogBytes = 16_000, Jitter = 0.05 };
+        volume.Device.Assume(Usual with { Requests = requestsFactor * Usual.Requests });
+        volume.Run(seconds: 8);
+
+        Assert.InRange(volume.Run(seconds: 15).Megabytes, 72, 125);
+    }
+
+    [Fact]
+    public void A_stall_gives_the_journal_no_turn_and_new_settings_end_one()
+    {
+        _model.Assume(Usual);
+        var slow = new DiskWindow(0.2, 20e6, IsSaturated: true) { SavedShare = 0.3 };
+
+        _model.Observe(slow with { Seconds = 2 });
+        Assert.True(_model.AllowsSaving);
+
+        Observe(seconds: 1, slow);
+        Assert.False(_model.AllowsSaving);
+
+        _model.Assume(Usual);
+        Assert.True(_model.AllowsSaving);
+    }
+
+    [Theory]
     [InlineData(false, false, 0)]
     [InlineData(true, true, 0)]
     [InlineData(true, false, 3)]
