@@ -71,22 +71,32 @@ internal sealed class Caller(BrokerConnection connection, CancellationToken canc
         }
     }
 
-    /// <summary>Reads a batch from each partition.</summary>
+    /// <summary>Reads a batch from each partition. A broker that waits for its disk answers with some of them, so the
+    /// others are asked for again. Each answer must bring at least one batch.</summary>
     public async Task FetchAsync(string topic, int partitionsCount, long offset, int batchBytes)
     {
-        FetchRequest request = new();
-        request.Topics.Add().Topic = topic;
-        for (var index = 0; index < partitionsCount; index++)
+        var unread = new SortedSet<int>(Enumerable.Range(0, partitionsCount));
+        while (unread.Count > 0)
         {
-            request.Topics[0].Partitions.Add(
-                new() { Partition = index, FetchOffset = offset, PartitionMaxBytes = batchBytes });
-        }
+            FetchRequest request = new();
+            request.Topics.Add().Topic = topic;
+            foreach (var index in unread)
+            {
+                request.Topics[0].Partitions.Add(
+                    new() { Partition = index, FetchOffset = offset, PartitionMaxBytes = batchBytes });
+            }
 
-        var bytes = await connection.RequestAsync(
-            request,
-            response => response.Responses[0].Partitions.Sum(partition => partition.Records.SizeInBytes),
-            cancellation,
-            LastFetchVersionWithNames);
-        Expect(partitionsCount * batchBytes, bytes, $"bytes fetched from {topic}");
+            var answers = await connection.RequestAsync(
+                request,
+                response => response.Responses[0].Partitions
+                    .Select(one => (one.PartitionIndex, one.ErrorCode, one.Records.SizeInBytes)).ToList(),
+                cancellation,
+                LastFetchVersionWithNames);
+            answers.ForEach(one => Expect(ErrorCode.None, one.ErrorCode, $"fetching from {topic}"));
+            var countBefore = unread.Count;
+            unread.ExceptWith(answers.Where(one => one.SizeInBytes > 0).Select(one => one.PartitionIndex));
+            var expectedBytes = Math.Max(1, countBefore - unread.Count) * batchBytes;
+            Expect(expectedBytes, answers.Sum(one => one.SizeInBytes), $"bytes fetched from {topic}");
+        }
     }
 }
