@@ -11,6 +11,11 @@ public sealed class PackageTests
     public async Task The_packages_hold_a_program_that_serves_with_the_sample_configuration()
     {
         Array.ForEach(["node", "dpkg", "dpkg-deb"], Needs.Program);
+
+        // Other distributions offer dpkg too, but not the texts that the notices are made of.
+        Needs.That(
+            Directory.Exists("/usr/share/common-licenses"),
+            "The licence texts in /usr/share/common-licenses are missing. Run this on Debian or Ubuntu.");
         using var folder = new DataDirectory();
         await ExternalProgram.SucceedAsync(
             "bash",

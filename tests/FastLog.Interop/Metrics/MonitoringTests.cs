@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using FastLog.Interop.Cluster;
 using FastLog.Interop.Harness;
+using FastLog.Testing.Programs;
 
 namespace FastLog.Interop.Metrics;
 
@@ -25,6 +26,8 @@ public sealed class MonitoringTests
     [Fact]
     public async Task Every_query_returns_series_from_a_cluster_under_load()
     {
+        // A shell starts kcat, so its absence would be a failure there and no skip.
+        Array.ForEach(["prometheus", "kcat"], Needs.Program);
         using var store = new DataDirectory();
         await using var cluster = await ServerCluster.StartCombinedAsync(
             2, "http.listeners=http://127.0.0.1:0", $"fastlog.remote.storage.url=file://{store.Path}");
