@@ -151,6 +151,10 @@ public sealed class MirrorOwnerTests : TwoSites
         await Here.UntilComparedAsync();
         await Here.FailOverAsync("t");
         await Here.Admin.AlterMirrorAsync(Site.MirrorName, new(MirrorAction.Pause));
+        // A turn of the sync that began before the pause would revoke the ACLs itself. A restart ends it.
+        await Here.Node.DisposeAsync();
+        await Here.StartAsync(Secured);
+        await Here.UntilCommittedAsync(1);
         var view = await Here.LinkTo(Source).LookAsync(Wait.Timeout());
         await Source.Admin.DeleteAclsAsync(new());
         Here.Relay.Hold((api, _) => api == ApiKey.OffsetFetch);
