@@ -98,6 +98,7 @@ public sealed class TableLedgerTests
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task On_a_broker_one_of_two_swaps_wins_and_a_replaced_topic_is_read_anew()
     {
         await using var broker = await EmbeddedBroker.StartAsync(cancellationToken: Token);

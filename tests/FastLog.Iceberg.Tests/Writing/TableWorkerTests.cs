@@ -14,6 +14,7 @@ using FastLog.Testing;
 
 namespace FastLog.Iceberg.Tests.Writing;
 
+[Trait("Speed", "Slow")]
 public sealed class TableWorkerTests : IAsyncLifetime
 {
     private const string Topic = TestLake.Name;
