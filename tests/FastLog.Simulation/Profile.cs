@@ -35,11 +35,11 @@ internal sealed record Profile(string Name, Func<int, Action<string>?, string?> 
     public static Profile? Find(string name) => All.FirstOrDefault(profile => profile.Name == name);
 
     /// <summary>All events of a seed, and its outcome.</summary>
-    public List<string> Trace(int seed)
+    public Trace Trace(int seed)
     {
         List<string> lines = [];
-        lines.Add(FindFailure(seed, lines.Add) ?? "nothing failed");
-        return lines;
+        var failure = FindFailure(seed, lines.Add);
+        return new(string.Join('\n', lines), failure);
     }
 
     /// <summary>A failure, with the command that repeats it.</summary>

@@ -8,9 +8,10 @@ namespace FastLog.Simulation;
 public sealed class ProfileTests(ITestOutputHelper output)
 {
     private const int SearchedSeedsMax = 300;
+    private const int RepeatedSeedsCount = 2;
 
-    // One history often reaches several rare branches.
-    private static readonly ConcurrentDictionary<(string Profile, int Seed), RareBranch[]> Reached = [];
+    // Several tests read the same history, which runs once for all of them.
+    private static readonly ConcurrentDictionary<(Profile Profile, int Seed), Trace> FirstTraces = [];
 
     public static TheoryData<string> Names => [.. Profile.All.Select(profile => profile.Name)];
 
@@ -33,8 +34,12 @@ public sealed class ProfileTests(ITestOutputHelper output)
     public void A_cluster_keeps_its_promises(string name, int seedsCount)
     {
         var profile = Profile.Find(name)!;
+        var shared = SharedSeedsOf(profile);
 
-        var failures = HistoryRuns.Run(TestSeed.Take(output), seedsCount, seed => profile.FindFailure(seed, null));
+        var failures = HistoryRuns.Run(
+            TestSeed.Take(output),
+            seedsCount,
+            seed => shared.Contains(seed) ? FirstTraceOf(profile, seed).Failure : profile.FindFailure(seed, null));
 
         Assert.True(
             failures.Count == 0,
@@ -47,9 +52,9 @@ public sealed class ProfileTests(ITestOutputHelper output)
     public void A_seed_gives_the_same_trace_twice(string name)
     {
         var profile = Profile.Find(name)!;
-        foreach (var seed in Enumerable.Range(TestSeed.Take(output), 2))
+        foreach (var seed in Enumerable.Range(TestSeed.Take(output), RepeatedSeedsCount))
         {
-            Assert.Equal(profile.Trace(seed), profile.Trace(seed));
+            AssertRepeats(FirstTraceOf(profile, seed), profile.Trace(seed));
         }
     }
 
@@ -64,16 +69,13 @@ public sealed class ProfileTests(ITestOutputHelper output)
             "loses power", "DAMAGE", "(records-repaired)",
         ];
 
-        var trace = "";
-        var seed = RememberedSeeds.OfTests.Find("one history has all kinds of faults", SearchedSeedsMax, tried =>
-        {
-            trace = string.Join('\n', mixed.Trace(tried));
-            return marks.All(mark => trace.Contains(mark, StringComparison.Ordinal));
-        });
+        var seed = RememberedSeeds.OfTests.Find(
+            "one history has all kinds of faults", SearchedSeedsMax, one => marks.All(FirstTraceOf(mixed, one).Has));
 
         output.WriteLine($"seed {seed}");
-        Assert.EndsWith("nothing failed", trace, StringComparison.Ordinal);
-        Assert.Equal(trace, string.Join('\n', mixed.Trace(seed)));
+        var trace = FirstTraceOf(mixed, seed);
+        Assert.Null(trace.Failure);
+        AssertRepeats(trace, mixed.Trace(seed));
     }
 
     [Theory]
@@ -84,7 +86,7 @@ public sealed class ProfileTests(ITestOutputHelper output)
         var branch = RareBranch.All.Single(one => one.Name == name);
 
         var found = RememberedSeeds.OfTests.Find(
-            name, SearchedSeedsMax, seed => ReachedBy(branch.Profile, seed).Contains(branch));
+            name, SearchedSeedsMax, seed => FirstTraceOf(Profile.Find(branch.Profile)!, seed).Has(branch.Mark));
 
         output.WriteLine($"./tools/simulate.sh {branch.Profile} 1 {found}");
     }
@@ -109,9 +111,21 @@ public sealed class ProfileTests(ITestOutputHelper output)
         Assert.Matches($"{branch.Name} +5 +4", printed.ToString());
     }
 
-    private static RareBranch[] ReachedBy(string profile, int seed) => Reached.GetOrAdd((profile, seed), _ =>
+    private static Trace FirstTraceOf(Profile profile, int seed) =>
+        FirstTraces.GetOrAdd((profile, seed), _ => profile.Trace(seed));
+
+    // Only these are worth the cost of a trace: other tests will ask for it.
+    private static HashSet<int> SharedSeedsOf(Profile profile) =>
+    [
+        .. Enumerable.Range(TestSeed.Value, RepeatedSeedsCount),
+        .. RareBranch.All
+            .Where(branch => branch.Profile == profile.Name)
+            .Select(branch => RememberedSeeds.OfTests.Read().GetValueOrDefault(branch.Name)),
+    ];
+
+    private static void AssertRepeats(Trace first, Trace second)
     {
-        var trace = Profile.Find(profile)!.Trace(seed);
-        return [.. RareBranch.All.Where(branch => trace.Exists(branch.IsIn))];
-    });
+        Assert.Equal(first.Events, second.Events);
+        Assert.Equal(first.Failure, second.Failure);
+    }
 }

@@ -37,7 +37,8 @@ internal sealed class RememberedSeeds(string path)
         throw new SimulationFailure($"In none of {seedMax} histories did this happen: {search}");
     }
 
-    private Dictionary<string, int> Read()
+    /// <summary>The seed that each search will try first.</summary>
+    public Dictionary<string, int> Read()
     {
         lock (_lock)
         {
