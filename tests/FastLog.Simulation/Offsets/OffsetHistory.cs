@@ -57,6 +57,9 @@ internal sealed class OffsetHistory
             NodeId = 1,
             CommitJournalBytes = _random.Next(2) * 64 * 1024,
             SpaceReserveBytes = 0,
+
+            // Far more than a history writes. With the default, a start that gathers takes 16 MB of pinned memory.
+            AppendBufferBytes = 256 * 1024,
         };
     }
 
