@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net.Sockets;
 using FastLog.Interop.Cluster;
 using FastLog.Interop.Wire;
@@ -11,6 +12,7 @@ internal sealed class GroupObserver : IAsyncDisposable
     private static readonly TimeSpan AnswerTimeMax = TimeSpan.FromSeconds(2);
 
     private readonly CancellationTokenSource _stop = new();
+    private readonly ConcurrentDictionary<ClusterNode, WireClient> _clients = new();
     private readonly TimeSpan _period;
     private readonly Task _asking;
 
@@ -27,6 +29,7 @@ internal sealed class GroupObserver : IAsyncDisposable
     {
         await _stop.CancelAsync();
         await _asking;
+        await Task.WhenAll(_clients.Keys.Select(CloseAsync));
         _stop.Dispose();
     }
 
@@ -50,7 +53,7 @@ internal sealed class GroupObserver : IAsyncDisposable
         }
     }
 
-    private static async Task<long[]?> TryAskAsync(ServerCluster cluster, string group, string topic, int partitions)
+    private async Task<long[]?> TryAskAsync(ServerCluster cluster, string group, string topic, int partitions)
     {
         // A node that was paused or cut off still takes itself for what it was: the majority knows.
         var answers = await Task.WhenAll(cluster.Brokers.Select(node => TryAsync(node, async client =>
@@ -64,16 +67,25 @@ internal sealed class GroupObserver : IAsyncDisposable
     }
 
     // Null when nobody is there, or nobody answers.
-    private static async Task<T?> TryAsync<T>(ClusterNode node, Func<WireClient, Task<T?>> ask)
+    private async Task<T?> TryAsync<T>(ClusterNode node, Func<WireClient, Task<T?>> ask)
     {
         try
         {
-            await using var client = await node.OpenAsync();
+            var client = _clients.GetValueOrDefault(node) ?? (_clients[node] = await node.OpenAsync());
             return await ask(client).WaitAsync(AnswerTimeMax);
         }
         catch (Exception e) when (e is IOException or TimeoutException or SocketException)
         {
+            await CloseAsync(node);
             return default;
+        }
+    }
+
+    private async Task CloseAsync(ClusterNode node)
+    {
+        if (_clients.TryRemove(node, out var client))
+        {
+            await client.DisposeAsync();
         }
     }
 }

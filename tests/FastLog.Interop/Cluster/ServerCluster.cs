@@ -289,7 +289,7 @@ internal sealed class ServerCluster : IAsyncDisposable
     /// <summary>Fails when a node has ended for a call to a disk, so that nobody waits for it.</summary>
     public void AssertNoWrongThread()
     {
-        foreach (var node in Nodes)
+        foreach (var node in Nodes.Where(node => !node.IsRunning))
         {
             DiskThreads.AssertNoneWrong(node.Output);
         }

@@ -1,3 +1,5 @@
+using System.Text;
+using FastLog.Client;
 using FastLog.Interop.Harness;
 
 namespace FastLog.Interop.Commands;
@@ -23,9 +25,25 @@ public sealed class CommandBroker : IAsyncLifetime
     /// <inheritdoc/>
     public async ValueTask DisposeAsync() => await Broker.DisposeAsync();
 
+    /// <summary>A client for set-up, which is much cheaper than a command.</summary>
+    internal AdminClient OpenAdmin() => new(new ClientOptions { BootstrapServers = Broker.Address });
+
+    /// <summary>Writes records numbered from 1 to a topic, which is created if it is missing.</summary>
+    internal async Task WriteAsync(string topic, int count, string prefix = "")
+    {
+        await using var producer = new Producer(new ProducerOptions { BootstrapServers = Broker.Address });
+
+        // The first record finds the topic; those behind it might overtake it meanwhile.
+        await SendAsync(1);
+        await Task.WhenAll(Enumerable.Range(2, count - 1).Select(SendAsync));
+
+        Task SendAsync(int number) =>
+            producer.ProduceAsync(topic, new() { Value = Encoding.UTF8.GetBytes($"{prefix}{number}") });
+    }
+
     /// <summary>Runs a line of a shell in which <c>$fastlog</c> is the executable, and the broker is known by the
     /// environment.
     /// </summary>
     internal Task<ProgramResult> ShellAsync(string line, string input = "") => ExternalProgram.RunAsync(
-        "sh", ["-c", line], System.Text.Encoding.UTF8.GetBytes(input), Environment);
+        "sh", ["-c", line], Encoding.UTF8.GetBytes(input), Environment);
 }

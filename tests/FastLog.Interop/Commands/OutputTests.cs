@@ -12,7 +12,7 @@ public sealed class OutputTests(CommandBroker broker) : IClassFixture<CommandBro
     [InlineData("--help")]
     public async Task Output_that_cannot_be_written_is_an_error(string command)
     {
-        await broker.ShellAsync("seq 5 | $fastlog produce full");
+        await broker.WriteAsync("full", 5);
         var result = await broker.ShellAsync($"$fastlog {command} > /dev/full");
         Assert.Equal(1, result.ExitCode);
         Assert.Equal("fastlog: cannot write the output: No space left on device\n", result.Errors);
@@ -21,7 +21,7 @@ public sealed class OutputTests(CommandBroker broker) : IClassFixture<CommandBro
     [Fact]
     public async Task What_could_not_be_written_is_not_committed()
     {
-        await broker.ShellAsync("seq 5 | $fastlog produce unwritten");
+        await broker.WriteAsync("unwritten", 5);
         await broker.ShellAsync("$fastlog consume unwritten --group unwritten --timeout-ms 1000 > /dev/full");
         var again = await broker.ShellAsync("$fastlog consume unwritten --group unwritten --timeout-ms 1000");
         Assert.Equal(["1", "2", "3", "4", "5"], again.Lines);
@@ -30,7 +30,7 @@ public sealed class OutputTests(CommandBroker broker) : IClassFixture<CommandBro
     [Fact]
     public async Task A_reader_that_has_seen_enough_ends_a_consumer_that_follows()
     {
-        await broker.ShellAsync("seq 5 | $fastlog produce enough");
+        await broker.WriteAsync("enough", 5);
         var result = await broker.ShellAsync("{ $fastlog consume enough --follow; echo $? >&2; } | head -1");
         Assert.Equal(["1"], result.Lines);
         Assert.Equal("0\n", result.Errors);

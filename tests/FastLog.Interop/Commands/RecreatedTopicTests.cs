@@ -16,7 +16,9 @@ public sealed class RecreatedTopicTests(CommandBroker broker) : IClassFixture<Co
     [InlineData("modern", "--group modern --group-protocol consumer")]
     public async Task The_new_topic_is_read_from_its_first_record(string topic, string options)
     {
-        await broker.ShellAsync($"$fastlog topic create {topic}; seq 100 | $fastlog produce {topic}");
+        await using var admin = broker.OpenAdmin();
+        await admin.CreateTopicAsync(new(topic));
+        await broker.WriteAsync(topic, 100);
         var lines = new OutputLines();
         using var consumer = new Process
         {
@@ -34,8 +36,9 @@ public sealed class RecreatedTopicTests(CommandBroker broker) : IClassFixture<Co
             await lines.FirstAsync(line => line == "100").WaitAsync(WaitTimeMax);
             // Held for a moment, as by a slow network, it finds the new topic longer than the old one was.
             await SignalAsync(consumer, "STOP");
-            await broker.ShellAsync($"$fastlog topic delete {topic}; $fastlog topic create {topic}");
-            await broker.ShellAsync($"seq {NewRecords} | sed s/^/new-/ | $fastlog produce {topic}");
+            await admin.DeleteTopicAsync(topic);
+            await admin.CreateTopicAsync(new(topic));
+            await broker.WriteAsync(topic, NewRecords, "new-");
             await SignalAsync(consumer, "CONT");
             await lines.FirstAsync(line => line == $"new-{NewRecords}").WaitAsync(WaitTimeMax);
             Assert.Equal(

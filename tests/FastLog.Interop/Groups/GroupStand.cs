@@ -150,8 +150,12 @@ internal sealed class GroupStand : IAsyncDisposable
         using var check = new PeriodicTimer(WaitCheckTime);
         while (!await isSo())
         {
-            Assert.True(Stopwatch.GetElapsedTime(begin) < WaitTimeMax,
-                $"In {WaitTimeMax.TotalSeconds} s it did not come to this: {what}.\n{string.Join('\n', _members)}\nThe server wrote:\n{_broker.Output}");
+            if (Stopwatch.GetElapsedTime(begin) >= WaitTimeMax)
+            {
+                Assert.Fail($"In {WaitTimeMax.TotalSeconds} s it did not come to this: {what}.\n"
+                    + $"{string.Join('\n', _members)}\nThe server wrote:\n{_broker.Output}");
+            }
+
             await check.WaitForNextTickAsync();
         }
     }

@@ -2,8 +2,8 @@ using FastLog.Interop.Harness;
 
 namespace FastLog.Interop.Kcat;
 
-/// <summary>The broker that a class of kcat tests shares.</summary>
-public sealed class KcatBroker : IAsyncLifetime
+/// <summary>The broker that the classes of kcat tests share.</summary>
+public sealed class KcatBroker(SharedBrokers brokers) : IAsyncLifetime
 {
     /// <summary>Partitions of a topic that is created by its first use.</summary>
     public const int Partitions = 6;
@@ -15,8 +15,8 @@ public sealed class KcatBroker : IAsyncLifetime
 
     /// <inheritdoc/>
     public async ValueTask InitializeAsync() =>
-        _broker = await BrokerProcess.StartInMemoryAsync($"num.partitions={Partitions}");
+        _broker = await brokers.GetAsync($"num.partitions={Partitions}");
 
     /// <inheritdoc/>
-    public async ValueTask DisposeAsync() => await Broker.DisposeAsync();
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 }

@@ -77,8 +77,10 @@ internal sealed class LinkPort(NodeLinks links, int nodeId, int nodePort) : IAsy
         try
         {
             accepted.NoDelay = onward.NoDelay = true;
-            var (from, to) = (links.NodeOfAsync(accepted), Task.FromResult(nodeId));
             await onward.ConnectAsync(IPAddress.Loopback, nodePort);
+
+            // Only now: finding the caller is dear, and a node that starts refuses hundreds of connections.
+            var (from, to) = (links.NodeOfAsync(accepted), Task.FromResult(nodeId));
 
             // One side that has ended ends both: nodes do not close half of a connection.
             await await Task.WhenAny(
