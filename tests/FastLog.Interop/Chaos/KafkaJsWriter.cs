@@ -3,9 +3,11 @@ using FastLog.Interop.Harness;
 namespace FastLog.Interop.Chaos;
 
 /// <summary>Writes to every partition with kafkajs.</summary>
-internal sealed class KafkaJsWriter(RunningProgram program) : IWriter
+internal sealed class KafkaJsWriter(RunningProgram program) : IPacedWriter
 {
     private const int PauseMs = 5;
+
+    private Task _telling = Task.CompletedTask;
 
     /// <inheritdoc/>
     public bool HasEnded => !program.IsRunning;
@@ -20,7 +22,10 @@ internal sealed class KafkaJsWriter(RunningProgram program) : IWriter
     public static async Task<KafkaJsWriter> StartAsync(
         History history, string servers, string topic, int partitions, string name, int slowdown) =>
         new(await NodePackage.KafkaJs.StartAsync(
-            history.AddLine, "writer.js", servers, topic, $"{partitions}", name, $"{PauseMs * slowdown}"));
+            history.AddLine, "writer.js", servers, topic, $"{partitions}", name, $"{PauseMs}", $"{slowdown}"));
+
+    /// <inheritdoc/>
+    public void SetSlowdown(int slowdown) => _telling = TellAfterAsync(_telling, $"{slowdown}");
 
     /// <inheritdoc/>
     public async Task StopAsync() =>
@@ -28,4 +33,10 @@ internal sealed class KafkaJsWriter(RunningProgram program) : IWriter
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => program.DisposeAsync();
+
+    private async Task TellAfterAsync(Task earlier, string line)
+    {
+        await earlier;
+        await program.TryWriteLineAsync(line);
+    }
 }

@@ -8,7 +8,7 @@ namespace FastLog.Interop.Chaos;
 /// Writes to one partition with an idempotent kcat. It tells at which offset a record was stored, but not which record:
 /// that follows from their order, which librdkafka keeps.
 /// </summary>
-internal sealed partial class KcatWriter : IWriter
+internal sealed partial class KcatWriter : IPacedWriter
 {
     private const string Name = "kcat";
 
@@ -21,6 +21,7 @@ internal sealed partial class KcatWriter : IWriter
     private readonly int _partition;
     private readonly CancellationTokenSource _stop = new();
     private readonly RunningProgram _program;
+    private readonly PeriodicTimer _pace;
     private readonly Task _writing;
     private int _told;
 
@@ -37,11 +38,15 @@ internal sealed partial class KcatWriter : IWriter
             ],
             OnLine,
             isWrittenTo: true);
-        _writing = Task.Run(() => WriteAsync(Pace * slowdown));
+        _pace = new PeriodicTimer(Pace * slowdown);
+        _writing = Task.Run(WriteAsync);
     }
 
     /// <inheritdoc/>
     public bool HasEnded => !_program.IsRunning;
+
+    /// <inheritdoc/>
+    public void SetSlowdown(int slowdown) => _pace.Period = Pace * slowdown;
 
     /// <inheritdoc/>
     public async Task StopAsync()
@@ -57,12 +62,12 @@ internal sealed partial class KcatWriter : IWriter
         await _stop.CancelAsync();
         await _program.DisposeAsync();
         await _writing;
+        _pace.Dispose();
         _stop.Dispose();
     }
 
-    private async Task WriteAsync(TimeSpan period)
+    private async Task WriteAsync()
     {
-        using var pace = new PeriodicTimer(period);
         for (var number = 0; !_stop.IsCancellationRequested; number++)
         {
             var value = $"{Name}:{number}";
@@ -72,7 +77,7 @@ internal sealed partial class KcatWriter : IWriter
                 return;
             }
 
-            await pace.WaitForNextTickAsync();
+            await _pace.WaitForNextTickAsync();
         }
     }
 
