@@ -21,6 +21,8 @@ export default {
       args: [
         "--disable-gpu",
         "--disable-quic",
+        // No page lives long enough for optimized code to repay its compilation.
+        "--js-flags=--no-turbofan --no-maglev",
         "--host-resolver-rules=MAP localhost 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
       ],
     },
