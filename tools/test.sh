@@ -48,13 +48,26 @@ compile() {
 # selects 'A|B': whether the tests of one of these rooms will run.
 selects() { grep -qE "^tests/FastLog\.($1)(\.Tests)?/" <<<"$projects"; }
 
+# These tests run whole nodes or clients in their own process, and would spend seconds compiling each library again.
+# The next build puts the plain libraries back.
+share_precompiled_libraries() {
+  local library
+  for library in artifacts/bin/FastLog.{Cluster,Console,LoadGen,Server}.Tests/release/*.dll \
+    artifacts/bin/FastLog.{Interop,Simulation}/release/*.dll; do
+    if [ "$library" -ef "artifacts/bin/FastLog.Server/release/${library##*/}" ]; then
+      ln -f "$published/${library##*/}" "$library" || return
+    fi
+  done
+}
+
 build() {
   local paths publish=()
   paths=$(sed 's/.*/"&"/' <<<"$projects" | paste -sd ,)
   echo "{ \"solution\": { \"path\": \"../FastLog.sln\", \"projects\": [$paths] } }" >artifacts/tests.slnf
   [ "${FASTLOG_SERVER:-}" != "$published/fastlog" ] || publish=(-p:TestExecutableFolder="$published")
   # Much of a project's build runs on one thread or waits, so one more project keeps the cores busy.
-  compile build artifacts/tests.slnf -m:$(($(nproc) + 1)) "${publish[@]}"
+  compile build artifacts/tests.slnf -m:$(($(nproc) + 1)) "${publish[@]}" || return
+  [ "${#publish[@]}" -eq 0 ] || share_precompiled_libraries
 }
 
 install_and_build() {
