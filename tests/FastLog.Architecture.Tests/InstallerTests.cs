@@ -11,7 +11,7 @@ public sealed class InstallerTests : IDisposable
         exec 2>&1 3>&1
         mkdir -p bin src/FastLog.Console/Page
         touch src/FastLog.Console/Page/package-lock.json
-        ln -s $(type -P chmod cmp cp env grep mkdir rm true) bin
+        ln -s $(type -P chmod cmp cp env grep mkdir nice rm true) bin
         PATH=$PWD/bin
         unset FASTLOG_TEST_PYTHON FASTLOG_TEST_MINIO
         say() { echo "$*"; }

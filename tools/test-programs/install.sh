@@ -11,6 +11,9 @@ has() { type -P "$@" >/dev/null; }
 go_without() { FASTLOG_TEST_MISSING+=" $* "; }
 as_root() { if [ "$(id -u)" -eq 0 ]; then "$@"; else sudo -n "$@"; fi; }
 
+# The build runs meanwhile and takes longer. Its last steps leave processor time, which the installers can wait for.
+behind_build() { nice -n 5 "$@"; }
+
 # The page's tools run on these versions.
 is_usable_node() {
   [[ $1 =~ ([0-9]+)\.([0-9]+) ]] || return
@@ -91,7 +94,8 @@ install_node_packages() {
   # A build installs only a part of the page's packages, and removes this copy when it does.
   cmp -s "$folder/package-lock.json" "$folder/node_modules/.installed-lock.json" && return
   echo "Running npm ci in $folder"
-  errors=$(cd "$folder" && npm ci --loglevel=error --prefer-offline --no-audit --no-fund </dev/null 2>&1 >/dev/null &&
+  errors=$(cd "$folder" &&
+    behind_build npm ci --loglevel=error --prefer-offline --no-audit --no-fund </dev/null 2>&1 >/dev/null &&
     cp package-lock.json node_modules/.installed-lock.json) && return
   echo "$errors"
   rm -rf "$folder/node_modules"
@@ -126,7 +130,8 @@ from_conda() {
   [ -x "$folder/bin/$1" ] && return
   has micromamba || return
   echo "Installing from conda-forge into $folder: ${*:2}"
-  micromamba create -q -y --no-pyc -p "$PWD/$folder" -c conda-forge "${@:2}" </dev/null >/dev/null && return
+  behind_build micromamba create -q -y --no-pyc -p "$PWD/$folder" -c conda-forge "${@:2}" </dev/null >/dev/null &&
+    return
   rm -rf "$folder"
   return 1
 }
