@@ -120,7 +120,6 @@ public sealed class ChaosTests(ITestOutputHelper output)
             if (_options.Time is null)
             {
                 // A test run has time for one round only.
-                using var easing = load.EaseDuringStarts();
                 await drawn.RunAsync(isPlanned: false, () => StrikeAsync(faults, spared: null));
             }
 

@@ -78,10 +78,6 @@ internal sealed class ClusterLoad : IAsyncDisposable
         await UntilToldAsync(HistoryKind.Committed, GroupName, partition: 0);
     }
 
-    /// <summary>Has the writers so far go slowly whenever a node starts, until the result is disposed.</summary>
-    public IDisposable EaseDuringStarts() =>
-        new StartEasing(_cluster.Nodes, [.. _writers.OfType<IPacedWriter>()], _slowdown);
-
     /// <summary>Begins to measure how long our client's writes go without an acknowledgement; to be called right before
     /// a fault.</summary>
     /// <param name="partitions">The partitions that count; all when none is named.</param>

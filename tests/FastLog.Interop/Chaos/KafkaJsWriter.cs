@@ -3,11 +3,9 @@ using FastLog.Interop.Harness;
 namespace FastLog.Interop.Chaos;
 
 /// <summary>Writes to every partition with kafkajs.</summary>
-internal sealed class KafkaJsWriter(RunningProgram program) : IPacedWriter
+internal sealed class KafkaJsWriter(RunningProgram program) : IWriter
 {
     private const int PauseMs = 5;
-
-    private Task _telling = Task.CompletedTask;
 
     /// <inheritdoc/>
     public bool HasEnded => !program.IsRunning;
@@ -22,10 +20,7 @@ internal sealed class KafkaJsWriter(RunningProgram program) : IPacedWriter
     public static async Task<KafkaJsWriter> StartAsync(
         History history, string servers, string topic, int partitions, string name, int slowdown) =>
         new(await NodePackage.KafkaJs.StartAsync(
-            history.AddLine, "writer.js", servers, topic, $"{partitions}", name, $"{PauseMs}", $"{slowdown}"));
-
-    /// <inheritdoc/>
-    public void SetSlowdown(int slowdown) => _telling = TellAfterAsync(_telling, $"{slowdown}");
+            history.AddLine, "writer.js", servers, topic, $"{partitions}", name, $"{PauseMs * slowdown}"));
 
     /// <inheritdoc/>
     public async Task StopAsync() =>
@@ -33,10 +28,4 @@ internal sealed class KafkaJsWriter(RunningProgram program) : IPacedWriter
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => program.DisposeAsync();
-
-    private async Task TellAfterAsync(Task earlier, string line)
-    {
-        await earlier;
-        await program.TryWriteLineAsync(line);
-    }
 }

@@ -8,7 +8,7 @@ namespace FastLog.Interop.Chaos;
 /// Writes to one partition with an idempotent kcat. It tells at which offset a record was stored, but not which record:
 /// that follows from their order, which librdkafka keeps.
 /// </summary>
-internal sealed partial class KcatWriter : IPacedWriter
+internal sealed partial class KcatWriter : IWriter
 {
     private const string Name = "kcat";
 
@@ -21,7 +21,6 @@ internal sealed partial class KcatWriter : IPacedWriter
     private readonly int _partition;
     private readonly CancellationTokenSource _stop = new();
     private readonly RunningProgram _program;
-    private readonly PeriodicTimer _pace;
     private readonly Task _writing;
     private int _told;
 
@@ -38,15 +37,11 @@ internal sealed partial class KcatWriter : IPacedWriter
             ],
             OnLine,
             isWrittenTo: true);
-        _pace = new PeriodicTimer(Pace * slowdown);
-        _writing = Task.Run(WriteAsync);
+        _writing = Task.Run(() => WriteAsync(Pace * slowdown));
     }
 
     /// <inheritdoc/>
     public bool HasEnded => !_program.IsRunning;
-
-    /// <inheritdoc/>
-    public void SetSlowdown(int slowdown) => _pace.Period = Pace * slowdown;
 
     /// <inheritdoc/>
     public async Task StopAsync()
@@ -62,12 +57,12 @@ internal sealed partial class KcatWriter : IPacedWriter
         await _stop.CancelAsync();
         await _program.DisposeAsync();
         await _writing;
-        _pace.Dispose();
         _stop.Dispose();
     }
 
-    private async Task WriteAsync()
+    private async Task WriteAsync(TimeSpan period)
     {
+        using var pace = new PeriodicTimer(period);
         for (var number = 0; !_stop.IsCancellationRequested; number++)
         {
             var value = $"{Name}:{number}";
@@ -77,7 +72,7 @@ internal sealed partial class KcatWriter : IPacedWriter
                 return;
             }
 
-            await _pace.WaitForNextTickAsync();
+            await pace.WaitForNextTickAsync();
         }
     }
 

@@ -8,7 +8,7 @@ namespace FastLog.Interop.Chaos;
 /// Writes to every partition with one idempotent producer of our client with default settings: five records in flight
 /// in each, most of them small, some of several blocks of the disk.
 /// </summary>
-internal sealed class OwnWriter : IPacedWriter
+internal sealed class OwnWriter : IWriter
 {
     /// <summary>What it is called in a history.</summary>
     public const string Name = "own";
@@ -22,7 +22,7 @@ internal sealed class OwnWriter : IPacedWriter
     private readonly string _name;
     private readonly string _topic;
     private readonly int _partitions;
-    private readonly PeriodicTimer[] _paces;
+    private readonly TimeSpan _period;
     private readonly Producer _producer;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task[] _writing;
@@ -35,7 +35,7 @@ internal sealed class OwnWriter : IPacedWriter
         _history = history;
         _topic = topic;
         _partitions = partitions;
-        _paces = [.. Enumerable.Range(0, partitions).Select(_ => new PeriodicTimer(Pace * slowdown))];
+        _period = Pace * slowdown;
         _producer = new Producer(new ProducerOptions { BootstrapServers = servers, Acks = acks });
         _writing = [.. Enumerable.Range(0, partitions).Select(partition => Task.Run(() => WriteAsync(partition)))];
     }
@@ -45,9 +45,6 @@ internal sealed class OwnWriter : IPacedWriter
     /// <param name="partitions">The partitions that count; all when none is named.</param>
     public Outage BeginOutage(params int[] partitions) =>
         _outage = new Outage(partitions.Length > 0 ? partitions : Enumerable.Range(0, _partitions));
-
-    /// <inheritdoc/>
-    public void SetSlowdown(int slowdown) => Array.ForEach(_paces, pace => pace.Period = Pace * slowdown);
 
     /// <inheritdoc/>
     public async Task StopAsync()
@@ -62,7 +59,6 @@ internal sealed class OwnWriter : IPacedWriter
         await _stop.CancelAsync();
         await _producer.AbortAsync();
         await Task.WhenAll(_writing);
-        Array.ForEach(_paces, pace => pace.Dispose());
         _stop.Dispose();
     }
 
@@ -71,6 +67,7 @@ internal sealed class OwnWriter : IPacedWriter
         // The first record finds the topic; those behind it might overtake it meanwhile.
         await SendAsync(partition, 0);
         var inFlight = new Queue<Task>();
+        using var pace = new PeriodicTimer(_period);
         for (var number = 1; !_stop.IsCancellationRequested; number++)
         {
             inFlight.Enqueue(SendAsync(partition, number));
@@ -79,7 +76,7 @@ internal sealed class OwnWriter : IPacedWriter
                 await inFlight.Dequeue();
             }
 
-            await _paces[partition].WaitForNextTickAsync();
+            await pace.WaitForNextTickAsync();
         }
 
         await Task.WhenAll(inFlight);

@@ -21,9 +21,6 @@ internal sealed class ClusterNode(
     private RunningProgram? _program;
     private bool _isPaused;
 
-    /// <summary>Raised with true when its process is started, and with false when that is ready.</summary>
-    public event Action<bool>? Starting;
-
     /// <summary>Its node id.</summary>
     public int Id => id;
 
@@ -79,7 +76,6 @@ internal sealed class ClusterNode(
         string[] command = [.. machine?.Entry ?? [], TestRunPaths.Server, "server", propertiesPath];
         _program = RunningProgram.Start(command[0], command[1..], Keep);
         links?.Begin(id, _program.ProcessId);
-        Starting?.Invoke(true);
         try
         {
             await _program.Output.FirstAsync(line => line.StartsWith("FastLog ", StringComparison.Ordinal))
@@ -88,10 +84,6 @@ internal sealed class ClusterNode(
         catch (TimeoutException)
         {
             throw new TimeoutException($"Node {id} is not ready. It wrote:\n{_program.Output}");
-        }
-        finally
-        {
-            Starting?.Invoke(false);
         }
     }
 

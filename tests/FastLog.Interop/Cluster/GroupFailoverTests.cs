@@ -14,7 +14,6 @@ public sealed class GroupFailoverTests(ITestOutputHelper output)
         await using var cluster = await ServerCluster.StartCombinedAsync(3, "min.insync.replicas=2");
         await using var load = await ClusterLoad.StartAsync(cluster, "surviving", partitions: 3);
         await load.AddGroupAsync(members: 1, SessionTimeoutMs);
-        using var easing = load.EaseDuringStarts();
         for (var round = 1; round <= Rounds; round++)
         {
             await cluster.UntilInSyncAsync("__consumer_offsets");

@@ -15,7 +15,6 @@ public sealed class RollingRestartTests(ITestOutputHelper output)
         await using var load = await ClusterLoad.StartAsync(cluster, Topic, partitions: 3);
         await load.AddKafkaJsAsync("plain-js");
         await load.AddGroupAsync(members: 1, SessionTimeoutMs);
-        using var easing = load.EaseDuringStarts();
         foreach (var node in cluster.Nodes)
         {
             var outage = load.BeginOutage();

@@ -39,7 +39,7 @@ internal sealed class NodePackage(string path)
     public async Task<RunningProgram> StartAsync(Action<string> onLine, string script, params string[] arguments)
     {
         await _installed.Value;
-        return RunningProgram.Start("node", ArgumentsOf(script, arguments), onLine, isWrittenTo: true);
+        return RunningProgram.Start("node", ArgumentsOf(script, arguments), onLine);
     }
 
     /// <summary>The folder of its packages, for a script that lies elsewhere.</summary>

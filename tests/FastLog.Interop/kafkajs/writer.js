@@ -1,16 +1,14 @@
 'use strict'
-// node writer.js SERVERS TOPIC PARTITIONS NAME PAUSE_MS [SLOWDOWN]
+// node writer.js SERVERS TOPIC PARTITIONS NAME PAUSE_MS
 // Sends numbered records to every partition, one after the other, until it is asked to end (SIGTERM). With a NAME that
 // begins with "plain" it has kafkajs' default settings, else it is idempotent and never gives up by itself. One line on
 // stdout for each thing that happens:
 //   Sent NAME PARTITION -1 NAME:NUMBER
 //   Acknowledged NAME PARTITION OFFSET NAME:NUMBER
 //   GivenUp NAME PARTITION -1 NAME:NUMBER REASON
-// After each record it pauses SLOWDOWN times. A line on stdin changes that number at once.
-const readline = require('readline')
 const { Kafka, logLevel, Partitioners } = require('kafkajs')
 
-const [servers, topic, partitions, name, pauseMs, firstSlowdown = 1] = process.argv.slice(2)
+const [servers, topic, partitions, name, pauseMs] = process.argv.slice(2)
 const isPlain = name.startsWith('plain')
 const kafka = new Kafka({
   clientId: name,
@@ -20,7 +18,6 @@ const kafka = new Kafka({
 })
 const tell = line => process.stdout.write(`${line}\n`)
 let isEnding = false
-let slowdown = Number(firstSlowdown)
 
 async function open() {
   const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner, idempotent: !isPlain })
@@ -42,14 +39,11 @@ async function write(partition) {
       await producer.disconnect()
       producer = await open()
     }
-    for (let pauses = 0; pauses < slowdown; pauses++) {
-      await new Promise(resolve => setTimeout(resolve, Number(pauseMs)))
-    }
+    await new Promise(resolve => setTimeout(resolve, Number(pauseMs)))
   }
   await producer.disconnect()
 }
 
-readline.createInterface({ input: process.stdin }).on('line', line => { slowdown = Number(line) })
 process.once('SIGTERM', () => { isEnding = true })
 
 Promise.all([...Array(Number(partitions)).keys()].map(write)).then(() => process.exit(0), error => {
