@@ -56,6 +56,8 @@ internal sealed class BrokerProcess : IAsyncDisposable
     /// <summary>Environment variables besides those of this process.</summary>
     private IReadOnlyDictionary<string, string>? Variables { get; init; }
 
+    private bool WillReload { get; init; }
+
     /// <summary>Starts a broker on an empty directory and waits until it takes connections.</summary>
     /// <param name="overrides">Properties as <c>key=value</c>, on top of port and directory; there is no HTTP unless
     /// <c>http.listeners</c> is among them.</param>
@@ -76,13 +78,18 @@ internal sealed class BrokerProcess : IAsyncDisposable
 
     /// <summary>Starts a broker as <see cref="StartAsync"/> does, with a properties file and nothing else.</summary>
     /// <param name="properties">The file's text, for the broker's port and directory.</param>
-    public static Task<BrokerProcess> StartWithFileAsync(Func<int, string, string> properties) =>
+    /// <param name="willReload">Whether the test calls <see cref="ReloadAsync"/>.</param>
+    public static Task<BrokerProcess> StartWithFileAsync(
+        Func<int, string, string> properties, bool willReload = false) =>
         LaunchAsync(new BrokerProcess(broker =>
         {
             string file = Path.Combine(broker.Data.Path, "server.properties");
             File.WriteAllText(file, properties(broker.Port, Path.Combine(broker.Data.Path, "data")) + "\nhttp.listeners=\n");
             return [file];
-        }));
+        })
+        {
+            WillReload = willReload,
+        });
 
     private static async Task<BrokerProcess> LaunchAsync(BrokerProcess broker)
     {
@@ -207,11 +214,9 @@ internal sealed class BrokerProcess : IAsyncDisposable
     {
         var lines = new OutputLines();
         Output = lines;
-        _process = new Process
-        {
-            StartInfo = ExternalProgram.StartInfo(
-                TestRunPaths.Server, ["server", .. _arguments], Variables),
-        };
+        string[] launcher = WillReload ? ["env", Signals.HearHangUp] : [];
+        string[] command = [.. launcher, TestRunPaths.Server, "server", .. _arguments];
+        _process = new Process { StartInfo = ExternalProgram.StartInfo(command[0], command[1..], Variables) };
         _process.OutputDataReceived += (_, e) => lines.Add(e.Data);
         _process.ErrorDataReceived += (_, e) =>
         {

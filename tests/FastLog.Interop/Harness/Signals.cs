@@ -7,6 +7,12 @@ namespace FastLog.Interop.Harness;
 /// <summary>Sends a process the signals that .NET has no method for.</summary>
 internal static partial class Signals
 {
+    /// <summary>
+    /// The option of <c>env</c> for a program that gets <see cref="HangUp"/>. When the tests run under nohup, their
+    /// children ignore that signal too.
+    /// </summary>
+    public const string HearHangUp = "--default-signal=HUP";
+
     private const int SigHup = 1;
     private const int SigTerm = 15;
     private const int SigCont = 18;

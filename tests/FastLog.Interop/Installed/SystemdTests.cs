@@ -16,8 +16,8 @@ public sealed class SystemdTests
         using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
         socket.Bind(new UnixDomainSocketEndPoint($"\0{name}"));
         await using var server = RunningProgram.Start(
-            TestRunPaths.Server,
-            ["server", .. BrokerProcess.Arguments(port, data.Path)],
+            "env",
+            [Signals.HearHangUp, TestRunPaths.Server, "server", .. BrokerProcess.Arguments(port, data.Path)],
             _ => { },
             new Dictionary<string, string>
             {

@@ -13,7 +13,7 @@ public sealed class SettingsTests
     {
         static string Properties(int port, string directory) =>
             $"listeners=PLAINTEXT://127.0.0.1:{port}\nlog.dirs={directory}\nhttp.listeners=\n";
-        await using var broker = await BrokerProcess.StartWithFileAsync(Properties);
+        await using var broker = await BrokerProcess.StartWithFileAsync(Properties, willReload: true);
         var file = Path.Combine(broker.Data.Path, "server.properties");
         var given = Properties(broker.Port, Path.Combine(broker.Data.Path, "data"));
         await using var client = await WireClient.OpenAsync(broker.Port);
