@@ -49,14 +49,14 @@ compile() {
 selects() { grep -qE "^tests/FastLog\.($1)(\.Tests)?/" <<<"$projects"; }
 
 # These tests run whole nodes or clients in their own process, and would spend seconds compiling each library again.
-# The next build puts the plain libraries back.
+# A project's next build puts its plain libraries back.
 share_precompiled_libraries() {
-  local library
-  for library in artifacts/bin/FastLog.{Cluster,Console,LoadGen,Server}.Tests/release/*.dll \
-    artifacts/bin/FastLog.{Interop,Simulation}/release/*.dll; do
-    if [ "$library" -ef "artifacts/bin/FastLog.Server/release/${library##*/}" ]; then
+  local project library
+  for project in {Cluster,Console,LoadGen,Server}.Tests Interop Simulation; do
+    for library in "artifacts/bin/FastLog.$project/release"/{FastLog.*,fastlog}.dll; do
+      [ "$library" -ef "artifacts/bin/FastLog.Server/release/${library##*/}" ] || continue
       ln -f "$published/${library##*/}" "$library" || return
-    fi
+    done
   done
 }
 
