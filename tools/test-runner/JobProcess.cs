@@ -22,7 +22,7 @@ internal sealed class JobProcess : IDisposable
     public JobProcess(Job job)
     {
         Result = new JobResult(job);
-        var niceness = job.IsInBackground ? "10" : "0";
+        var niceness = job.IsInBackground ? "15" : "0";
         _process = Process.Start(new ProcessStartInfo("bash", ["-c", Script, niceness, .. job.Command])
         {
             RedirectStandardOutput = true,
