@@ -3,7 +3,8 @@ namespace FastLog.Server.Commands;
 /// <summary>
 /// Cuts a stream into lines, many at a time: <see cref="ReadAsync"/> brings bytes, <see cref="TryTake"/> hands out the
 /// lines in them. Lines end with a line feed, or with a carriage return and a line feed; the last one may lack its end. A UTF-8
-/// byte-order mark at the start is no part of the first line.
+/// byte-order mark at the start is no part of the first line. An input with carriage returns and no line feed is refused,
+/// because it is either lines of another convention or one binary record.
 /// </summary>
 /// <param name="input">What to read.</param>
 /// <param name="lineBytesMax">The longest line.</param>
@@ -27,7 +28,7 @@ internal sealed class LineReader(Stream input, int lineBytesMax, bool isRaw = fa
     public bool IsAtEnd { get; private set; }
 
     /// <summary>Takes the next line, without its end; valid until <see cref="ReadAsync"/>.</summary>
-    /// <exception cref="InvalidDataException">The input is UTF-16.</exception>
+    /// <exception cref="InvalidDataException">The input is UTF-16, or its lines end in CR alone.</exception>
     public bool TryTake(out ReadOnlySpan<byte> line)
     {
         var length = _buffer.AsSpan(_searched, _end - _searched).IndexOf((byte)'\n');
@@ -81,6 +82,16 @@ internal sealed class LineReader(Stream input, int lineBytesMax, bool isRaw = fa
         return !IsAtEnd || _start < _end;
     }
 
+    private static void RefuseCarriageReturns(ReadOnlySpan<byte> firstLine)
+    {
+        if (firstLine.Contains((byte)'\r'))
+        {
+            throw new InvalidDataException(
+                "the lines of the input end in CR alone; convert them first (tr '\\r' '\\n'), or store the input as "
+                + "one record with --raw");
+        }
+    }
+
     private ReadOnlySpan<byte> Strip(ReadOnlySpan<byte> line, bool hasLineFeed)
     {
         if (LineNumber == 1)
@@ -90,6 +101,11 @@ internal sealed class LineReader(Stream input, int lineBytesMax, bool isRaw = fa
                 throw new InvalidDataException(
                     "the input is UTF-16; convert it to UTF-8 first (iconv -f UTF-16 -t UTF-8), or store its bytes "
                     + "with --raw");
+            }
+
+            if (!hasLineFeed)
+            {
+                RefuseCarriageReturns(line);
             }
 
             line = line.StartsWith(Utf8Mark) ? line[Utf8Mark.Length..] : line;
@@ -112,6 +128,11 @@ internal sealed class LineReader(Stream input, int lineBytesMax, bool isRaw = fa
         {
             if (_end >= lineBytesMax)
             {
+                if (LineNumber == 0 && !isRaw && !_buffer.Contains((byte)'\n'))
+                {
+                    RefuseCarriageReturns(_buffer);
+                }
+
                 throw new InvalidDataException($"line {LineNumber + 1} is longer than {lineBytesMax} bytes");
             }
 

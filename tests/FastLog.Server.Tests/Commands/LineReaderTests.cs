@@ -36,6 +36,25 @@ public class LineReaderTests
     }
 
     [Theory]
+    [InlineData(2)]
+    [InlineData(300_000)]
+    public async Task Lines_that_end_in_a_carriage_return_alone_are_refused_with_the_cause(int count)
+    {
+        var input = Encoding.UTF8.GetBytes(string.Concat(Enumerable.Repeat("a\r", count)));
+        var reader = new LineReader(new MemoryStream(input), lineBytesMax: 300_000);
+
+        var refusal = await Assert.ThrowsAsync<InvalidDataException>(async () =>
+        {
+            while (await reader.ReadAsync(CancellationToken.None))
+            {
+                Assert.False(reader.TryTake(out _));
+            }
+        });
+
+        Assert.Contains("end in CR alone", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData(1)]
     [InlineData(7)]
     [InlineData(1_000_000)]
