@@ -1,4 +1,3 @@
-using System.Text.Json;
 using FastLog.Client;
 using FastLog.Operations.Moves;
 using FastLog.Operations.Zones;
@@ -9,10 +8,6 @@ namespace FastLog.Server.Commands.Moves;
 internal sealed class ReassignmentFile
 {
     private const string AnyDirectory = "any";
-    private const string Example = """{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2]}]}""";
-
-    private static readonly JsonSerializerOptions Json =
-        new() { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower };
 
     private readonly Dictionary<TopicAndPartition, int[]> _replicas = [];
     private readonly List<WantedDirectory> _directories = [];
@@ -27,24 +22,8 @@ internal sealed class ReassignmentFile
     /// <exception cref="FormatException">The text is not such a file.</exception>
     public static ReassignmentFile Parse(string text)
     {
-        Document? document;
-        try
-        {
-            document = JsonSerializer.Deserialize<Document>(text, Json);
-        }
-        catch (JsonException e)
-        {
-            throw Refusal($"cannot be read at {e.Path}, in line {e.LineNumber + 1} (expected {Example})");
-        }
-
-        var entries = document switch
-        {
-            { Version: not (null or 1) } => throw Refusal($"has version {document.Version} (expected 1)"),
-            { Partitions: [_, ..] some } => some,
-            _ => throw Refusal($"names no partitions (expected {Example})"),
-        };
         var file = new ReassignmentFile();
-        Array.ForEach(entries, file.Add);
+        ReassignmentJson.Read(text).ForEach(file.Add);
         return file;
     }
 
@@ -98,39 +77,29 @@ internal sealed class ReassignmentFile
         return new(false, moves);
     }
 
-    private static FormatException Refusal(string reason) => new($"the reassignment file {reason}");
-
-    private void Add(Entry? entry)
+    private void Add(ReassignmentJson.Entry entry)
     {
-        if (entry is not { Topic: [_, ..] topic, Partition: >= 0 and int index, Replicas: [_, ..] replicas })
-        {
-            throw Refusal($"needs a topic, a partition from 0 on and replicas in entry {_replicas.Count + 1}");
-        }
-
-        var partition = new TopicAndPartition(topic, index);
+        var (partition, replicas, logDirs) = entry;
         if (!_replicas.TryAdd(partition, replicas))
         {
-            throw Refusal($"names {partition} twice");
+            throw ReassignmentJson.Refusal($"names {partition} twice");
         }
 
         if (replicas.Distinct().Count() < replicas.Length)
         {
-            throw Refusal($"names a broker twice for {partition}");
+            throw ReassignmentJson.Refusal($"names a broker twice for {partition}");
         }
 
-        if (entry.LogDirs is { } paths && (paths.Length != replicas.Length || paths.Any(string.IsNullOrEmpty)))
+        if (logDirs is not null && logDirs.Length != replicas.Length)
         {
-            throw Refusal($"needs a path or \"{AnyDirectory}\" in log_dirs for each replica of {partition}");
+            throw ReassignmentJson.Refusal(
+                $"needs a path or \"{AnyDirectory}\" in log_dirs for each replica of {partition}");
         }
 
         _directories.AddRange(replicas
-            .Zip(entry.LogDirs ?? [], (broker, path) => new WantedDirectory(partition, broker, path))
+            .Zip(logDirs ?? [], (broker, path) => new WantedDirectory(partition, broker, path))
             .Where(directory => directory.Path != AnyDirectory));
     }
-
-    private sealed record Document(int? Version, Entry?[]? Partitions);
-
-    private sealed record Entry(string? Topic, int? Partition, int[]? Replicas, string[]? LogDirs);
 }
 
 /// <summary>The log directory in which a broker is to keep its replica of a partition.</summary>
