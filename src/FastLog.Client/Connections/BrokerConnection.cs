@@ -1,5 +1,6 @@
 using FastLog.Network;
 using FastLog.Protocol;
+using FastLog.Security;
 using FastLog.Security.Connecting;
 
 namespace FastLog.Client;
@@ -13,9 +14,14 @@ public sealed class BrokerConnection : IAsyncDisposable
 {
     private readonly NodeConnection _connection;
     private readonly Action<IResponse>? _onResponse;
+    private readonly bool _usesTls;
 
-    private BrokerConnection(NodeConnection connection, Action<IResponse>? onResponse) =>
-        (_connection, _onResponse) = (connection, onResponse);
+    private BrokerConnection(NodeConnection connection, ClientOptions options)
+    {
+        (_connection, _onResponse) = (connection, options.OnResponse);
+        _usesTls = options.Security.Protocol.UsesTls();
+        MayNeedLogin = options.Security.Login is null;
+    }
 
     /// <summary>Where the broker listens.</summary>
     public BrokerEndpoint Endpoint => new(_connection.Address.Host, _connection.Address.Port);
@@ -25,6 +31,10 @@ public sealed class BrokerConnection : IAsyncDisposable
 
     /// <inheritdoc cref="NodeConnection.LongestWait"/>
     internal TimeSpan LongestWait => _connection.LongestWait;
+
+    /// <summary>Whether this client has no login, and the listener has not yet shown that it needs none. A SASL listener
+    /// answers ApiVersions, and closes the connection at the next request without a reason.</summary>
+    internal bool MayNeedLogin { get; set; }
 
     /// <summary>Connects and asks which versions the broker speaks.</summary>
     /// <param name="endpoint">Where the broker listens.</param>
@@ -58,7 +68,7 @@ public sealed class BrokerConnection : IAsyncDisposable
             var connection = await NodeConnection
                 .OpenAsync(new NodeAddress(endpoint.Host, endpoint.Port), connecting, pool, cancellationToken)
                 .ConfigureAwait(false);
-            return new BrokerConnection(connection, options.OnResponse);
+            return new BrokerConnection(connection, options);
         }
         catch (RequestFailedException failure)
         {
@@ -104,8 +114,19 @@ public sealed class BrokerConnection : IAsyncDisposable
         cancellationToken.ThrowIfCancellationRequested();
         try
         {
-            return await _connection.RequestAsync(request, Observed(read), cancellationToken, versionMax)
+            var result = await _connection.RequestAsync(request, Observed(read), cancellationToken, versionMax)
                 .ConfigureAwait(false);
+            MayNeedLogin &= request.ApiKey == ApiKey.ApiVersions;
+            return result;
+        }
+        catch (RequestFailedException failure)
+            when (MayNeedLogin && failure.InnerException is ConnectionLostException { IsClosedByPeer: true })
+        {
+            throw new KafkaException(
+                failure.ErrorCode,
+                $"{failure.Message} (perhaps it wants a login: "
+                + $"security.protocol={(_usesTls ? "SASL_SSL" : "SASL_PLAINTEXT")})",
+                failure.InnerException);
         }
         catch (RequestFailedException failure)
         {

@@ -74,6 +74,8 @@ internal sealed class BrokerSlot(ConnectionUse use, ClientOptions options, Pinne
             }
 
             BrokerConnection opened = await ConnectAsync(endpoint, cancellationToken).ConfigureAwait(false);
+            // Only an answer to another request leads to the other uses, and a listener that has answered wants no login.
+            opened.MayNeedLogin &= use == ConnectionUse.Requests && _connection is not { MayNeedLogin: false };
             Volatile.Write(ref _connection, opened);
             // The last response came on the read loop, which must be free for the next one.
             await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);

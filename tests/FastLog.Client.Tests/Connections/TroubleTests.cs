@@ -78,6 +78,35 @@ public sealed class TroubleTests : IAsyncLifetime
         await WarnedAsync("TLS");
     }
 
+    [Fact]
+    public async Task A_client_without_a_login_hears_that_the_listener_may_want_one()
+    {
+        using var scratch = new ScratchDirectory(isInMemory: true);
+        await using var node = await StartWithLoginsAsync(scratch);
+        var options = Options with { BootstrapServers = node.BootstrapServers };
+        await using var admin = new AdminClient(options);
+        await using var consumer = Start(options, "subscribe");
+
+        var refusal = await Assert.ThrowsAsync<KafkaException>(() => admin.ListTopicsAsync());
+
+        Assert.EndsWith("(perhaps it wants a login: security.protocol=SASL_PLAINTEXT)", refusal.Message);
+        await WarnedAsync("perhaps it wants a login");
+    }
+
+    [Fact]
+    public async Task A_listener_that_has_answered_is_not_suspected_of_wanting_a_login()
+    {
+        await using var admin = new AdminClient(Options);
+        await admin.ListTopicsAsync();
+        _cluster.Closes = header => header.ApiKey == (short)ApiKey.Metadata;
+
+        for (var connection = 0; connection < 2; connection++)
+        {
+            var failure = await Assert.ThrowsAsync<KafkaException>(() => admin.ListTopicsAsync());
+            Assert.DoesNotContain("login", failure.Message);
+        }
+    }
+
     [Theory]
     [InlineData("subscribe")]
     [InlineData("pattern")]
