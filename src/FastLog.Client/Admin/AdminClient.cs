@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 
 namespace FastLog.Client;
@@ -51,7 +52,7 @@ public sealed partial class AdminClient : IAsyncDisposable
             {
                 return await attempt().ConfigureAwait(false);
             }
-            catch (KafkaException e) when (IsWorthRetrying(e.ErrorCode)
+            catch (KafkaException e) when (ClusterErrors.Admin(e.ErrorCode) == Reaction.Retry
                 && _options.TimeProvider.GetElapsedTime(startedAt).TotalMilliseconds < _options.ApiTimeoutMs)
             {
                 await Task.Delay(backoff.After(failures), _options.TimeProvider, cancellationToken).ConfigureAwait(false);
@@ -60,12 +61,6 @@ public sealed partial class AdminClient : IAsyncDisposable
             await _cluster.RefreshAsync([], false, cancellationToken).ConfigureAwait(false);
         }
     }
-
-    /// <summary>An unknown topic is retriable to a producer, which waits for it; here it is an answer. A request whose
-    /// connection was lost may have done its work, and the same again would say that it is done already.</summary>
-    private static bool IsWorthRetrying(ErrorCode error) =>
-        error.IsRetriable() && error is not (ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId
-            or ErrorCode.NetworkException or ErrorCode.RequestTimedOut);
 
     private async Task<TopicMetadata> TopicAsync(string topic, CancellationToken cancellationToken)
     {

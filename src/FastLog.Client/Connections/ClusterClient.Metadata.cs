@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using Microsoft.Extensions.Logging;
@@ -10,6 +11,9 @@ internal sealed partial class ClusterClient
 {
     // A topic that is being created is unknown for a moment, which is worth no warning.
     private const int CreationAttemptsUsual = 5;
+
+    /// <summary>How long <see cref="RefreshFromEachAsync"/> lets a silent broker hold up its caller.</summary>
+    private const int EachAnswerMsMax = 3_000;
 
     private readonly Lock _rememberGate = new();
     private LeaderEpochGuard? _epochs;
@@ -31,29 +35,43 @@ internal sealed partial class ClusterClient
             return FrozenDictionary<string, ErrorCode>.Empty;
         }
 
-        MetadataRequest request = new() { AllowAutoTopicCreation = allowAutoTopicCreation, Topics = null };
-        if (topics is not null)
-        {
-            request.Topics = [];
-            foreach (string topic in topics)
-            {
-                request.Topics.Add().Name = topic;
-            }
-        }
-
+        MetadataRequest request = RequestFor(topics, allowAutoTopicCreation);
         (MetadataResponse response, BrokerEndpoint source) = await AskAnyAsync(
             async (connection, token) =>
-            {
-                ThrowIfController(connection);
-                MetadataResponse answer = await connection.RequestAsync(request, token).ConfigureAwait(false);
-                return answer.ErrorCode == ErrorCode.None
-                    ? (answer, connection.Endpoint)
-                    : throw KafkaException.For(answer.ErrorCode, connection.Endpoint.ToString());
-            },
+                (await AskMetadataAsync(connection, request, token).ConfigureAwait(false), connection.Endpoint),
             cancellationToken).ConfigureAwait(false);
         FrozenDictionary<string, ErrorCode> errors = ErrorsOf(response);
         Remember(ToMetadata(response), errors, source);
         return errors;
+    }
+
+    /// <summary>Asks each of some brokers for topics, and remembers the latest leaders that any of them knows.</summary>
+    /// <returns>What each broker said; null for one that did not answer.</returns>
+    public async Task<Dictionary<int, ClusterMetadata?>> RefreshFromEachAsync(
+        IEnumerable<int> nodeIds, IReadOnlyCollection<string> topics, CancellationToken cancellationToken)
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromMilliseconds(EachAnswerMsMax), _options.TimeProvider);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        MetadataRequest request = RequestFor(topics, allowAutoTopicCreation: false);
+        return (await Task.WhenAll(nodeIds.Select(AskAsync)).ConfigureAwait(false)).ToDictionary();
+
+        async Task<(int, ClusterMetadata?)> AskAsync(int nodeId)
+        {
+            try
+            {
+                var connection = await BrokerAsync(nodeId, ConnectionUse.Requests, either.Token).ConfigureAwait(false);
+                var response = await AskMetadataAsync(connection, request, either.Token).ConfigureAwait(false);
+                var answer = ToMetadata(response);
+                Remember(answer, ErrorsOf(response), connection.Endpoint);
+                return (nodeId, answer);
+            }
+            catch (Exception e) when (e is KafkaException or OperationCanceledException)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                Logger.LogDebug("no metadata from broker {NodeId}: {Reason}", nodeId, e.Message);
+                return (nodeId, null);
+            }
+        }
     }
 
     /// <summary>The topic, asked for when it is not known yet; waits for one that is just being created.</summary>
@@ -99,7 +117,7 @@ internal sealed partial class ClusterClient
                 continue;
             }
 
-            bool isFinal = !error.IsRetriable()
+            bool isFinal = ClusterErrors.Metadata(error) != Reaction.Retry
                 || (error == ErrorCode.UnknownTopicOrPartition && !allowAutoTopicCreation)
                 || _options.TimeProvider.GetElapsedTime(startedAt).TotalMilliseconds > timeoutMs;
             if (isFinal)
@@ -122,7 +140,7 @@ internal sealed partial class ClusterClient
     {
         foreach (var topic in topics.Where(errors.ContainsKey))
         {
-            if (!errors[topic].IsRetriable())
+            if (ClusterErrors.Metadata(errors[topic]) == Reaction.Report)
             {
                 return KafkaException.For(errors[topic], $"topic {topic}");
             }
@@ -138,6 +156,31 @@ internal sealed partial class ClusterClient
     {
         lock (_rememberGate)
             _metadata = new ClusterMetadata(_metadata.ClusterId, _metadata.ControllerId, _metadata.Brokers, []);
+    }
+
+    private static MetadataRequest RequestFor(IReadOnlyCollection<string>? topics, bool allowAutoTopicCreation)
+    {
+        MetadataRequest request = new() { AllowAutoTopicCreation = allowAutoTopicCreation, Topics = null };
+        if (topics is not null)
+        {
+            request.Topics = [];
+            foreach (string topic in topics)
+            {
+                request.Topics.Add().Name = topic;
+            }
+        }
+
+        return request;
+    }
+
+    private static async Task<MetadataResponse> AskMetadataAsync(
+        BrokerConnection connection, MetadataRequest request, CancellationToken cancellationToken)
+    {
+        ThrowIfController(connection);
+        MetadataResponse answer = await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false);
+        return answer.ErrorCode == ErrorCode.None
+            ? answer
+            : throw KafkaException.For(answer.ErrorCode, connection.Endpoint.ToString());
     }
 
     private void Remember(ClusterMetadata answer, FrozenDictionary<string, ErrorCode> errors, BrokerEndpoint source)

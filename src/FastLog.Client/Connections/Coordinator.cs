@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -30,11 +31,6 @@ internal class Coordinator(CoordinatorType type, string id, ClusterClient cluste
 
     private string Subject => type == CoordinatorType.Group ? $"group {id}" : $"transactional id {id}";
 
-    /// <summary>Whether an error may go away by itself or by asking another broker.</summary>
-    public static bool IsWorthRetrying(ErrorCode error) => error is ErrorCode.NotCoordinator
-        or ErrorCode.CoordinatorNotAvailable or ErrorCode.CoordinatorLoadInProgress or ErrorCode.NetworkException
-        or ErrorCode.RequestTimedOut or ErrorCode.UnstableOffsetCommit;
-
     /// <summary>The coordinator is not where it was.</summary>
     public void Forget() => _endpoint = null;
 
@@ -59,13 +55,13 @@ internal class Coordinator(CoordinatorType type, string id, ClusterClient cluste
     /// <summary>Asks the coordinator until there is an answer, it fails for good, or it has taken too long.</summary>
     /// <param name="attempt">Asks once; throws what the coordinator refused.</param>
     /// <param name="timeoutMs">How long to retry; 0 for one attempt.</param>
-    /// <param name="isRetriable">Which errors to retry, besides those that all requests share.</param>
+    /// <param name="reactionTo">The table of the API.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="KafkaException">There is no answer, or not one to be retried.</exception>
     public async Task<T> AskAsync<T>(
         Func<BrokerConnection, Task<T>> attempt,
         int timeoutMs,
-        Func<ErrorCode, bool>? isRetriable,
+        Func<ErrorCode, Reaction> reactionTo,
         CancellationToken cancellationToken)
     {
         var backoff = RetryBackoff.From(options);
@@ -96,19 +92,16 @@ internal class Coordinator(CoordinatorType type, string id, ClusterClient cluste
 
         bool IsToBeTriedAgain(ErrorCode error)
         {
-            if (Moves(error))
+            var reaction = reactionTo(error);
+            if (reaction == Reaction.FindCoordinator)
             {
                 Forget();
             }
 
-            return (IsWorthRetrying(error) || isRetriable?.Invoke(error) == true)
+            return reaction is Reaction.Retry or Reaction.FindCoordinator
                 && options.TimeProvider.GetElapsedTime(startedAt).TotalMilliseconds < timeoutMs;
         }
     }
-
-    /// <summary>Whether an error says that the coordinator is elsewhere.</summary>
-    private static bool Moves(ErrorCode error) => error is ErrorCode.NotCoordinator
-        or ErrorCode.CoordinatorNotAvailable or ErrorCode.NetworkException or ErrorCode.RequestTimedOut;
 
     private async Task<BrokerEndpoint> FindAsync(BrokerConnection connection, CancellationToken cancellationToken)
     {

@@ -22,6 +22,9 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
     // The leader epoch in which the log was last known to reach FetchOffset.
     private int _validatedEpoch = -1;
 
+    // The leader epoch that all replicas have confirmed, although it is older than FetchEpoch.
+    private int _confirmedEpoch = -1;
+
     // The fetch offset that the log did not have, before the last reset.
     private long _missedOffset = Unknown;
 
@@ -65,9 +68,14 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
     /// <summary>The leader epoch of the record before <see cref="FetchOffset"/>, or -1.</summary>
     public int FetchEpoch { get; private set; } = -1;
 
-    /// <summary>Whether the leader has to say first that it has what was read from an earlier one (KIP-320).</summary>
+    /// <summary>Whether the leader has to say first that it has what was read from another one (KIP-320).</summary>
     public bool NeedsValidation =>
-        FetchOffset >= 0 && FetchEpoch >= 0 && LeaderEpoch > FetchEpoch && LeaderEpoch != _validatedEpoch;
+        FetchOffset >= 0 && FetchEpoch >= 0 && LeaderEpoch >= 0 && LeaderEpoch != FetchEpoch
+        && LeaderEpoch != _validatedEpoch;
+
+    /// <summary>Whether the leader is older than the record before the position, so that its word does not count.
+    /// </summary>
+    public bool HasOlderLeader => NeedsValidation && LeaderEpoch < FetchEpoch && LeaderEpoch != _confirmedEpoch;
 
     /// <summary>What a request that is made now asks.</summary>
     public FetchAsk Ask => new(this, Generation, TopicId, FetchOffset, LeaderEpoch);
@@ -106,7 +114,11 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
     /// <summary>Reading failed for good; a jump makes it go on.</summary>
     public bool HasFailed { get; set; }
 
-    /// <summary>Where the log parts from what was read, if that is why reading failed.</summary>
+    /// <summary>The last fetch found the log damaged at <see cref="FetchOffset"/>.</summary>
+    public bool IsDamaged { get; set; }
+
+    /// <summary>Where the log parts from what was read, if that is why reading failed. If the leader cannot say, it is
+    /// the position without its epoch.</summary>
     public OffsetAndMetadata? TruncatedTo { get; set; }
 
     /// <summary>No fetch before this timestamp of the clock, after a failure.</summary>
@@ -130,6 +142,7 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
         Generation++;
         _lent.Clear();
         HasFailed = false;
+        IsDamaged = false;
         TruncatedTo = null;
         NeedsCommitted = false;
         Start = start.Offset is null ? start : null;
@@ -139,6 +152,7 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
         _epochs.Assign(Position - 1, leaderEpoch);
         FetchEpoch = leaderEpoch;
         _validatedEpoch = -1;
+        _confirmedEpoch = -1;
         progress?.MoveTo(Position, leaderEpoch);
     }
 
@@ -173,7 +187,10 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
         FetchEpoch = PositionEpoch;
     }
 
-    /// <summary>The leader has all that was read, or cannot tell.</summary>
+    /// <summary>No replica knows a later leader.</summary>
+    public void OnLeaderConfirmed() => _confirmedEpoch = LeaderEpoch;
+
+    /// <summary>The leader has all that was read.</summary>
     public void OnValidated() => _validatedEpoch = LeaderEpoch;
 
     /// <summary>The leader's log has other records from an offset on than those that were fetched: reading goes on there.

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
+using FastLog.Client.Errors;
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -82,9 +83,9 @@ internal sealed class BrokerFetcher
     private async Task RecoverAsync(Exception e)
     {
         _cluster.Retries.Add($"fetching from broker {_nodeId}", e);
-        // A broker that has left the metadata has a successor.
         _consumer.OnFetchLost(
-            _asked, e is KafkaException { IsRetriable: false, ErrorCode: not ErrorCode.BrokerNotAvailable } fatal ? fatal : null);
+            _asked,
+            e is KafkaException refusal && ConsumerErrors.Fetch(refusal.ErrorCode) == Reaction.Report ? refusal : null);
         _failures++;
         await Task.Delay(RetryBackoff.From(Options).After(_failures), Options.TimeProvider, _consumer.Closing)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

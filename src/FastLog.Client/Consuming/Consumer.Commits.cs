@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -34,7 +35,7 @@ public sealed partial class Consumer
     {
         ArgumentNullException.ThrowIfNull(offsets);
         RequireGroup();
-        return CommitExplicitAsync(offsets, Options.ApiTimeoutMs, IsTopicNotKnownYet, cancellationToken);
+        return CommitExplicitAsync(offsets, Options.ApiTimeoutMs, cancellationToken);
     }
 
     /// <summary>Commits the position in every partition, or given offsets, with one attempt; need not be awaited (commitAsync).
@@ -45,7 +46,7 @@ public sealed partial class Consumer
     public Task CommitOnceAsync(IReadOnlyDictionary<TopicAndPartition, OffsetAndMetadata>? offsets = null)
     {
         RequireGroup();
-        return CommitExplicitAsync(offsets ?? Positions(), 0, null, Closing);
+        return CommitExplicitAsync(offsets ?? Positions(), 0, Closing);
     }
 
     /// <summary>Goes back to what the group has committed, in every partition: after a transaction that was to commit what
@@ -79,7 +80,7 @@ public sealed partial class Consumer
         return await _coordinator!.AskAsync(
             connection => _offsets!.FetchAsync(connection, partitions, Identity(), cancellationToken),
             Options.ApiTimeoutMs,
-            static error => error is ErrorCode.StaleMemberEpoch or ErrorCode.UnknownTopicOrPartition,
+            GroupErrors.OffsetFetch,
             cancellationToken).ConfigureAwait(false);
     }
 
@@ -119,20 +120,17 @@ public sealed partial class Consumer
         return positions;
     }
 
-    private static bool IsTopicNotKnownYet(ErrorCode error) => error == ErrorCode.UnknownTopicOrPartition;
-
     /// <summary>Commits for the application. Automatic commits stay at or above that from the call on, unless it fails.
     /// </summary>
     private async Task CommitExplicitAsync(
         IReadOnlyDictionary<TopicAndPartition, OffsetAndMetadata> offsets,
         int timeoutMs,
-        Func<ErrorCode, bool>? isRetriable,
         CancellationToken cancellationToken)
     {
         ForEachProgress(offsets.Keys, (name, progress) => progress.Explicit = offsets[name]);
         try
         {
-            await CommitAsync(new(offsets, _topicIds), timeoutMs, isRetriable, cancellationToken).ConfigureAwait(false);
+            await CommitAsync(new(offsets, _topicIds), timeoutMs, cancellationToken).ConfigureAwait(false);
         }
         catch
         {
@@ -143,22 +141,21 @@ public sealed partial class Consumer
         }
     }
 
-    private Task CommitAsync(
-        OffsetsRead read, int timeoutMs, Func<ErrorCode, bool>? isRetriable, CancellationToken cancellationToken) =>
+    private Task CommitAsync(OffsetsRead read, int timeoutMs, CancellationToken cancellationToken) =>
         read.Offsets.Count == 0
             ? Task.CompletedTask
-            : CommitInTurnAsync(() => read, timeoutMs, isRetriable, checksTopics: false, cancellationToken);
+            : CommitInTurnAsync(() => read, timeoutMs, GroupErrors.OffsetCommit, checksTopics: false, cancellationToken);
 
     /// <summary>Commits one after the other: a late attempt of an earlier one must not undo a later one.</summary>
     /// <param name="take">Says what to commit when its turn has come.</param>
     /// <param name="timeoutMs">How long to retry; 0 for one attempt.</param>
-    /// <param name="isRetriable">Which errors to retry, besides those that all requests share.</param>
+    /// <param name="reactionTo">The table of errors.</param>
     /// <param name="checksTopics">Whether to ask anew which topics there are, however short ago that was.</param>
     /// <param name="cancellationToken">Gives up.</param>
     private async Task CommitInTurnAsync(
         Func<OffsetsRead> take,
         int timeoutMs,
-        Func<ErrorCode, bool>? isRetriable,
+        Func<ErrorCode, Reaction> reactionTo,
         bool checksTopics,
         CancellationToken cancellationToken)
     {
@@ -185,8 +182,7 @@ public sealed partial class Consumer
                         || await _offsets!.CommitAsync(connection, offsets, identity, cancellationToken).ConfigureAwait(false);
                 },
                 timeoutMs,
-                error => isRetriable?.Invoke(error) == true
-                    || (error == ErrorCode.StaleMemberEpoch && Identity().Epoch > epoch),
+                error => error == ErrorCode.StaleMemberEpoch && Identity().Epoch > epoch ? Reaction.Retry : reactionTo(error),
                 cancellationToken).ConfigureAwait(false);
             ForEachProgress(offsets.Keys, (name, progress) => progress.Committed = offsets[name].Offset);
         }
@@ -217,7 +213,8 @@ public sealed partial class Consumer
         try
         {
             // What is due is found in turn: found earlier, it could undo a commit that the application makes meanwhile.
-            await CommitInTurnAsync(Due, timeoutMs, null, checksTopics: true, cancellationToken).ConfigureAwait(false);
+            await CommitInTurnAsync(Due, timeoutMs, GroupErrors.AutomaticCommit, checksTopics: true, cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (Exception e) when (e is KafkaException or OperationCanceledException or ObjectDisposedException)
         {
@@ -310,11 +307,10 @@ public sealed partial class Consumer
         bool isCommitted = false;
         try
         {
-            await CommitAsync(new(offsets, _topicIds), Options.ApiTimeoutMs, IsTopicNotKnownYet, cancellationToken)
-                .ConfigureAwait(false);
+            await CommitAsync(new(offsets, _topicIds), Options.ApiTimeoutMs, cancellationToken).ConfigureAwait(false);
             isCommitted = true;
         }
-        catch (KafkaException e) when (IsRebalance(e.ErrorCode))
+        catch (KafkaException e) when (GroupErrors.OffsetCommit(e.ErrorCode) == Reaction.AwaitRebalance)
         {
             // What is still ours after it is fetched again; the reader has a step to do first.
             Options.Logger.LogDebug("group {GroupId}: {Reason}", Options.GroupId, e.Message);
@@ -326,9 +322,6 @@ public sealed partial class Consumer
 
         return fetched.Count > 0;
     }
-
-    private static bool IsRebalance(ErrorCode error) => error is ErrorCode.RebalanceInProgress or ErrorCode.IllegalGeneration
-        or ErrorCode.UnknownMemberId or ErrorCode.FencedMemberEpoch or ErrorCode.StaleMemberEpoch;
 
     private void Clear(List<FetchedRecords> fetched, bool isCommitted)
     {

@@ -1,4 +1,5 @@
 using System.Buffers;
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using Microsoft.Extensions.Logging;
@@ -61,6 +62,7 @@ public sealed partial class Consumer
             AssignedPartition partition = asked.Partition;
             partition.HighWatermark = data.HighWatermark;
             partition.Failures = 0;
+            partition.IsDamaged = false;
             isReadable = !wholeBatches.IsEmpty;
             if (isReadable)
             {
@@ -92,16 +94,16 @@ public sealed partial class Consumer
         WakeFetchers();
     }
 
-    /// <summary>A broker did not answer a fetch; with a failure, it never will.</summary>
-    internal void OnFetchLost(List<FetchAsk> partitions, KafkaException? failure)
+    /// <summary>A broker did not answer a fetch; a refusal is for the application.</summary>
+    internal void OnFetchLost(List<FetchAsk> partitions, KafkaException? refusal)
     {
         lock (_gate)
         {
             foreach (FetchAsk asked in partitions)
             {
-                if (!TryLeaveFollowerLocked(asked.Partition) && asked.IsCurrent && failure is not null)
+                if (!TryLeaveFollowerLocked(asked.Partition) && asked.IsCurrent && refusal is not null)
                 {
-                    FailLocked(asked.Partition, failure);
+                    _refusals.Add(refusal, asked.Partition);
                 }
             }
         }
@@ -126,35 +128,28 @@ public sealed partial class Consumer
                 Options.Logger.LogDebug(
                     "{Partition}: a fetch from a follower replica failed with {Error}", partition.Name, error);
             }
-            else if (error == ErrorCode.OffsetOutOfRange && Options.OffsetReset != OffsetReset.None)
+            else if (ConsumerErrors.Fetch(error) is not Reaction.ResetOffset and var reaction)
+            {
+                partition.IsDamaged = error == ErrorCode.CorruptMessage;
+                OnRetryLocked(partition, error, reaction);
+                partition.Failures++;
+                TimeSpan pause = RetryBackoff.From(Options).After(partition.Failures);
+                partition.NotBefore = Options.TimeProvider.GetTimestamp()
+                    + (long)(pause.TotalSeconds * Options.TimeProvider.TimestampFrequency);
+            }
+            else if (Options.OffsetReset == OffsetReset.None)
+            {
+                FailLocked(partition, KafkaException.For(error, partition.Name.ToString()));
+            }
+            else
             {
                 Options.Logger.LogWarning(
                     "{Partition}: offset {Offset} is not in the log, so records may be skipped: reading goes on at "
                     + "the {Place} (auto.offset.reset)",
                     partition.Name,
                     partition.FetchOffset,
-                    Options.OffsetReset == OffsetReset.Earliest ? "first record" : "end");
+                    ResetPlace);
                 partition.ResetTo(ResetPosition);
-            }
-            else if (error == ErrorCode.CorruptMessage)
-            {
-                // Retriable for a producer only: what the broker has stored there will not get better.
-                FailLocked(partition, KafkaException.For(
-                    error,
-                    partition.Name.ToString(),
-                    $"the broker's log is damaged at or after offset {partition.FetchOffset}"));
-            }
-            else if (error.IsRetriable())
-            {
-                OnRetry(partition, error);
-                partition.Failures++;
-                TimeSpan pause = RetryBackoff.From(Options).After(partition.Failures);
-                partition.NotBefore = Options.TimeProvider.GetTimestamp()
-                    + (long)(pause.TotalSeconds * Options.TimeProvider.TimestampFrequency);
-            }
-            else
-            {
-                FailLocked(partition, KafkaException.For(error, partition.Name.ToString()));
             }
         }
 
@@ -224,8 +219,18 @@ public sealed partial class Consumer
 
     private double MsSince(long timestamp) => Options.TimeProvider.GetElapsedTime(timestamp).TotalMilliseconds;
 
-    private void OnRetry(AssignedPartition partition, ErrorCode error)
+    /// <summary>A partition's request will be sent again. The application or the log hears why.</summary>
+    private void OnRetryLocked(AssignedPartition partition, ErrorCode error, Reaction reaction)
     {
+        if (reaction == Reaction.Report)
+        {
+            string? reason = error == ErrorCode.CorruptMessage
+                ? $"the broker's log is damaged at or after offset {partition.FetchOffset}"
+                : null;
+            _refusals.Add(KafkaException.For(error, partition.Name.ToString(), reason), partition);
+            return;
+        }
+
         // The metadata that are asked for next tell better what has become of a topic.
         if (error != ErrorCode.UnknownTopicOrPartition)
         {
@@ -233,15 +238,12 @@ public sealed partial class Consumer
         }
     }
 
-    /// <summary>Makes the next read throw. The consumer keeps trying, and goes on when the cause is gone.</summary>
+    /// <summary>Makes a read throw. The consumer keeps trying, and goes on when the cause is gone.</summary>
     private void Report(KafkaException error)
     {
         lock (_gate)
         {
-            if (!_errors.Any(waiting => waiting.ErrorCode == error.ErrorCode))
-            {
-                _errors.Enqueue(error);
-            }
+            _refusals.Add(error, null);
         }
 
         _readable.Set();

@@ -1,13 +1,27 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
-using Microsoft.Extensions.Logging;
 
 namespace FastLog.Client;
 
-/// <content>Where reading starts, and whether a new leader still has what was read.</content>
+/// <content>Where reading starts.</content>
 public sealed partial class Consumer
 {
-    private StartPosition ResetPosition =>
-        Options.OffsetReset == OffsetReset.Earliest ? StartPosition.Earliest : StartPosition.Latest;
+    private StartPosition ResetPosition => Options.OffsetReset switch
+    {
+        OffsetReset.Earliest => StartPosition.Earliest,
+        OffsetReset.ByDuration => StartPosition.AtTimestamp(Math.Max(
+            0,
+            Options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds()
+            - (long)Options.OffsetResetDuration.TotalMilliseconds)),
+        _ => StartPosition.Latest,
+    };
+
+    private string ResetPlace => Options.OffsetReset switch
+    {
+        OffsetReset.Earliest => "first record",
+        OffsetReset.ByDuration => $"first record of the last {Options.OffsetResetDuration}",
+        _ => "end",
+    };
 
     /// <summary>Goes to a position that the application has stored. Its leader epoch reveals a truncation.</summary>
     internal void SeekTo(TopicAndPartition partition, OffsetAndMetadata position)
@@ -20,12 +34,13 @@ public sealed partial class Consumer
         OnChange();
     }
 
-    /// <summary>The partitions that wait for a seek, each with its log's new end if it was truncated.</summary>
+    /// <summary>The partitions that wait for a seek or a repair, each with its log's new end if it was truncated.
+    /// </summary>
     internal Dictionary<TopicAndPartition, OffsetAndMetadata?> FailedPartitions()
     {
         lock (_gate)
         {
-            return _assigned.Values.Where(partition => partition.HasFailed)
+            return _assigned.Values.Where(partition => partition.HasFailed || partition.IsDamaged)
                 .ToDictionary(partition => partition.Name, partition => partition.TruncatedTo);
         }
     }
@@ -53,17 +68,13 @@ public sealed partial class Consumer
                 connection => _offsets!.FetchAsync(
                     connection, [.. open.Select(item => item.Partition.Name)], Identity(), Closing),
                 0,
-                null,
+                GroupErrors.OffsetFetch,
                 Closing).ConfigureAwait(false);
         }
-        catch (KafkaException e) when (!IsRebalance(e.ErrorCode) && !e.IsRetriable
-            && !GroupCoordinator.IsWorthRetrying(e.ErrorCode))
+        catch (KafkaException e) when (GroupErrors.OffsetFetch(e.ErrorCode) == Reaction.Report)
         {
-            committed = [];
-            lock (_gate)
-            {
-                open.ForEach(item => FailLocked(item.Partition, e));
-            }
+            Report(e);
+            return false;
         }
 
         lock (_gate)
@@ -113,6 +124,7 @@ public sealed partial class Consumer
         static partition => partition.Start?.ListOffsetsTimestamp,
         (leader, asked) => OffsetLookup.AskAsync(
             leader, asked.Select(item => (item.Ask.Partition.Name, item.Question)), Options.IsolationLevel, Closing),
+        ConsumerErrors.ListOffsets,
         static (partition, found) =>
         {
             if (found.Offset < 0)
@@ -126,50 +138,16 @@ public sealed partial class Consumer
             return true;
         });
 
-    /// <summary>Asks new leaders where the epoch of the last fetched record ends in their logs (KIP-320).</summary>
-    private Task<bool> ValidatePositionsAsync() => AskLeadersAsync(
-        static partition => partition.NeedsValidation ? partition.FetchEpoch : (int?)null,
-        (leader, asked) => OffsetLookup.AskEpochEndsAsync(
-            leader, asked.Select(item => (item.Ask.Partition.Name, item.Ask.LeaderEpoch, item.Question)), Closing),
-        (partition, end) =>
-        {
-            ValidateLocked(partition, end);
-            return true;
-        });
-
-    private void ValidateLocked(AssignedPartition partition, FoundOffset end)
-    {
-        if (end.Offset < 0 || end.Offset >= partition.FetchOffset)
-        {
-            partition.OnValidated();
-            return;
-        }
-
-        if (end.Offset < partition.Position)
-        {
-            var loss = $"the log was truncated to offset {end.Offset} after it was read up to {partition.Position}";
-            if (Options.OffsetReset == OffsetReset.None)
-            {
-                partition.TruncatedTo = new OffsetAndMetadata(end.Offset, end.LeaderEpoch);
-                FailLocked(partition, KafkaException.For(ErrorCode.OffsetOutOfRange, partition.Name.ToString(), loss));
-                return;
-            }
-
-            Options.Logger.LogWarning(
-                "{Partition}: {Loss}: the consumer rewinds to the truncation offset", partition.Name, loss);
-        }
-
-        partition.OnTruncated(end.Offset, end.LeaderEpoch);
-    }
-
     /// <summary>Asks each leader about its partitions; false when some are still open.</summary>
     /// <param name="questionOf">What there is to ask of a partition, or null.</param>
     /// <param name="ask">Asks one leader.</param>
+    /// <param name="reactionTo">The table of the API.</param>
     /// <param name="takeLocked">Takes an answer without an error; false when the partition is still open.</param>
     private async Task<bool> AskLeadersAsync<T>(
         Func<AssignedPartition, T?> questionOf,
         Func<BrokerConnection, IEnumerable<(FetchAsk Ask, T Question)>,
             Task<Dictionary<TopicAndPartition, FoundOffset>>> ask,
+        Func<ErrorCode, Reaction> reactionTo,
         Func<AssignedPartition, FoundOffset, bool> takeLocked)
         where T : struct
     {
@@ -212,21 +190,14 @@ public sealed partial class Consumer
 
         bool TakeLocked(AssignedPartition partition, FoundOffset answer)
         {
-            if (answer.ErrorCode == ErrorCode.None)
+            var reaction = reactionTo(answer.ErrorCode);
+            if (reaction == Reaction.Accept)
             {
                 return takeLocked(partition, answer);
             }
 
-            if (answer.ErrorCode.IsRetriable())
-            {
-                OnRetry(partition, answer.ErrorCode);
-            }
-            else
-            {
-                FailLocked(partition, KafkaException.For(answer.ErrorCode, partition.Name.ToString()));
-            }
-
-            return partition.HasFailed;
+            OnRetryLocked(partition, answer.ErrorCode, reaction);
+            return false;
         }
     }
 }

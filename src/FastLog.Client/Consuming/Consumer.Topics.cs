@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -47,9 +48,9 @@ public sealed partial class Consumer
                 {
                     OnTopicGoneLocked(partition);
                 }
-                else if (error != ErrorCode.None && !error.IsRetriable() && !partition.HasFailed)
+                else if (ClusterErrors.Metadata(error) == Reaction.Report)
                 {
-                    FailLocked(partition, KafkaException.For(error, partition.Name.ToString()));
+                    OnRetryLocked(partition, error, Reaction.Report);
                 }
             }
         }
@@ -69,9 +70,7 @@ public sealed partial class Consumer
             return;
         }
 
-        var known = topic is not null && (uint)partition.Name.Partition < (uint)topic.Partitions.Count
-            ? topic.Partitions[partition.Name.Partition]
-            : null;
+        var known = metadata.PartitionOf(partition.Name);
         TakeLeaderLocked(partition, known);
         if (topic is null)
         {

@@ -47,6 +47,7 @@ public sealed partial class Consumer
             bool isComplete = await TryAsync(RefreshLeadersAsync).ConfigureAwait(false);
             isComplete &= await TryAsync(FindCommittedAsync).ConfigureAwait(false);
             isComplete &= await TryAsync(ResolvePositionsAsync).ConfigureAwait(false);
+            isComplete &= await TryAsync(CheckOlderLeadersAsync).ConfigureAwait(false);
             isComplete &= await TryAsync(ValidatePositionsAsync).ConfigureAwait(false);
             WakeFetchers();
             failures = isComplete ? 0 : failures + 1;

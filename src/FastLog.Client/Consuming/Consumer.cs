@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using FastLog.Client.Consuming;
 using FastLog.Client.Telemetry;
 
 namespace FastLog.Client;
@@ -19,6 +20,7 @@ public sealed partial class Consumer : IAsyncDisposable
     private readonly Dictionary<TopicAndPartition, AssignedPartition> _assigned = [];
     private readonly Queue<FetchedRecords> _fetched = new();
     private readonly Queue<KafkaException> _errors = new();
+    private readonly ReadRefusals _refusals = new();
     private readonly Stack<FetchedRecords> _spares = new();
     private readonly AsyncSignal _readable = new();
     private readonly CancellationTokenSource _closing = new();
@@ -159,7 +161,8 @@ public sealed partial class Consumer : IAsyncDisposable
     }
 
     /// <summary>Waits for records. The caller disposes them, and reads on meanwhile or after.</summary>
-    /// <exception cref="KafkaException">Reading a partition failed for good; reading the others can go on.</exception>
+    /// <exception cref="KafkaException">Reading a partition failed; reading the others can go on. After a refusal, such as a
+    /// missing right, the consumer keeps trying. An offset that is not in the log needs a seek.</exception>
     public ValueTask<FetchedRecords> ReadAsync(CancellationToken cancellationToken = default) =>
         cancellationToken.IsCancellationRequested ? ValueTask.FromCanceled<FetchedRecords>(cancellationToken)
         : TryRead(out FetchedRecords? records) ? new ValueTask<FetchedRecords>(records)
@@ -167,7 +170,8 @@ public sealed partial class Consumer : IAsyncDisposable
 
     /// <summary>Takes records that are there already; false when there are none, or when the group has changes that
     /// <see cref="ReadAsync"/> has to carry out first.</summary>
-    /// <exception cref="KafkaException">Reading a partition failed for good; reading the others can go on.</exception>
+    /// <exception cref="KafkaException">Reading a partition failed; reading the others can go on. After a refusal, such as a
+    /// missing right, the consumer keeps trying. An offset that is not in the log needs a seek.</exception>
     public bool TryRead([System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out FetchedRecords? records)
     {
         bool mustChangeFirst = PollGroup();
@@ -178,7 +182,8 @@ public sealed partial class Consumer : IAsyncDisposable
             {
                 ObjectDisposedException.ThrowIf(_isDisposed, this);
                 ConfirmLocked();
-                if (_errors.TryDequeue(out KafkaException? error))
+                bool hasWork = mustChangeFirst || _fetched.Count > 0 || _cleared.Count > 0;
+                if (_errors.TryDequeue(out KafkaException? error) || (error = _refusals.Take(hasWork)) is not null)
                 {
                     throw new KafkaException(error.ErrorCode, error.Message, error);
                 }
@@ -193,6 +198,7 @@ public sealed partial class Consumer : IAsyncDisposable
                 if (!isStale)
                 {
                     LendLocked(records);
+                    _refusals.OnRead();
                     return true;
                 }
             }
@@ -203,7 +209,7 @@ public sealed partial class Consumer : IAsyncDisposable
 
     /// <summary>All records from now on, one at a time, as objects of their own. Who stops in between reads on after the
     /// last record that was taken; a commit in between commits up to there, and that record with it.</summary>
-    /// <exception cref="KafkaException">Reading a partition failed for good, also because a record is damaged: who goes on
+    /// <exception cref="KafkaException">Reading a partition failed, also because a record is damaged: who goes on
     /// comes to it again, unless he seeks past it.</exception>
     public async IAsyncEnumerable<ConsumedRecord> RecordsAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken = default)

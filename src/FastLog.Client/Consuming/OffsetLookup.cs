@@ -67,10 +67,11 @@ internal static class OffsetLookup
         IEnumerable<(TopicAndPartition Partition, int CurrentEpoch, int Epoch)> wanted,
         CancellationToken cancellationToken)
     {
-        // Before version 3 only brokers were allowed to ask.
+        // Before version 3 only brokers were allowed to ask. Such a leader counts as having every record.
         if (!connection.Supports(ApiKey.OffsetForLeaderEpoch, 3))
         {
-            return wanted.ToDictionary(item => item.Partition, _ => new FoundOffset(ErrorCode.None, -1, -1, -1));
+            return wanted.ToDictionary(
+                item => item.Partition, item => new FoundOffset(ErrorCode.None, long.MaxValue, -1, item.Epoch));
         }
 
         OffsetForLeaderEpochRequest request = new() { ReplicaId = -1 };

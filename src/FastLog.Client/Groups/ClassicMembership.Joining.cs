@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -98,29 +99,34 @@ internal sealed partial class ClassicMembership
 
     private void TakeJoin(JoinGroupResponse join, long nowMs)
     {
-        switch (join.ErrorCode)
+        switch (GroupErrors.JoinGroup(join.ErrorCode))
         {
-            case ErrorCode.None:
+            case Reaction.Accept:
                 TakeGeneration(join);
                 break;
-            case ErrorCode.MemberIdRequired:
+            case Reaction.TakeMemberId:
                 MemberId = join.MemberId;
                 _phase = Phase.ReadyToJoin;
                 break;
-            case ErrorCode.UnknownMemberId or ErrorCode.IllegalGeneration:
+            case Reaction.JoinAnew:
                 Retry(nowMs);
                 OnUnknownToGroup(ErrorCode.UnknownMemberId);
                 break;
-            case ErrorCode.RebalanceInProgress:
+            case Reaction.Rejoin:
                 Retry(nowMs);
                 _phase = Phase.ReadyToJoin;
                 break;
-            case var error when TryRetry(error, nowMs):
-                _phase = Phase.ReadyToJoin;
+            case var reaction:
+                JoinAgainOrFail(reaction, join.ErrorCode, nowMs);
                 break;
-            default:
-                FailWith(join.ErrorCode);
-                break;
+        }
+    }
+
+    private void JoinAgainOrFail(Reaction reaction, ErrorCode error, long nowMs)
+    {
+        if (RetryOrFail(reaction, error, nowMs))
+        {
+            _phase = Phase.ReadyToJoin;
         }
     }
 
@@ -168,23 +174,20 @@ internal sealed partial class ClassicMembership
 
     private void TakeSync(SyncGroupResponse sync, long nowMs)
     {
-        switch (sync.ErrorCode)
+        switch (GroupErrors.SyncGroup(sync.ErrorCode))
         {
-            case ErrorCode.None:
+            case Reaction.Accept:
                 TakeAssignment(sync, nowMs);
                 break;
-            case ErrorCode.RebalanceInProgress:
+            case Reaction.Rejoin:
                 _rejoinReason = "the group rebalances";
                 _phase = Phase.ReadyToJoin;
                 break;
-            case ErrorCode.UnknownMemberId or ErrorCode.IllegalGeneration:
+            case Reaction.JoinAnew:
                 OnUnknownToGroup(sync.ErrorCode);
                 break;
-            case var error when TryRetry(error, nowMs):
-                _phase = Phase.ReadyToJoin;
-                break;
-            default:
-                FailWith(sync.ErrorCode);
+            case var reaction:
+                JoinAgainOrFail(reaction, sync.ErrorCode, nowMs);
                 break;
         }
     }

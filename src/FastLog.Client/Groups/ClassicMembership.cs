@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -217,24 +218,22 @@ internal sealed partial class ClassicMembership : GroupMembership
 
     private void TakeHeartbeat(HeartbeatResponse heartbeat, long nowMs)
     {
-        switch (heartbeat.ErrorCode)
+        switch (GroupErrors.Heartbeat(heartbeat.ErrorCode))
         {
-            case ErrorCode.None:
+            case Reaction.Accept:
                 OnSuccess();
                 break;
-            case ErrorCode.RebalanceInProgress:
+            case Reaction.Rejoin:
                 OnSuccess();
                 Rejoin("the group rebalances");
                 break;
-            case ErrorCode.IllegalGeneration or ErrorCode.UnknownMemberId:
+            case Reaction.JoinAnew:
                 OnUnknownToGroup(heartbeat.ErrorCode);
                 break;
-            case var error when TryRetry(error, nowMs):
-                // Not only after the pause but at once: the session may be short.
+            case var reaction:
+                // A retry waits for its pause only, not for the next interval: the session may be short.
                 _heartbeatDueMs = nowMs;
-                break;
-            default:
-                FailWith(heartbeat.ErrorCode);
+                RetryOrFail(reaction, heartbeat.ErrorCode, nowMs);
                 break;
         }
     }

@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -92,19 +93,15 @@ internal sealed class ConsumerMembership : GroupMembership
     protected override void Take(IResponse response, long nowMs)
     {
         var answer = (ConsumerGroupHeartbeatResponse)response;
-        if (answer.ErrorCode == ErrorCode.None)
+        var reaction = GroupErrors.ConsumerGroupHeartbeat(answer.ErrorCode);
+        if (reaction == Reaction.Accept)
         {
             TakeAnswer(answer, nowMs);
             return;
         }
 
         _sendsAll = true;
-        if (TryRetry(answer.ErrorCode, nowMs))
-        {
-            return;
-        }
-
-        if (answer.ErrorCode is ErrorCode.FencedMemberEpoch or ErrorCode.UnknownMemberId)
+        if (reaction == Reaction.JoinAnew)
         {
             // Joining as new: whoever fenced us may have given our partitions away.
             if (!_isMember)
@@ -116,7 +113,7 @@ internal sealed class ConsumerMembership : GroupMembership
             return;
         }
 
-        FailWith(answer.ErrorCode, answer.ErrorMessage);
+        RetryOrFail(reaction, answer.ErrorCode, nowMs, answer.ErrorMessage);
     }
 
     /// <summary>Nobody knows whether the broker took what the request said, so the next one says it all.</summary>

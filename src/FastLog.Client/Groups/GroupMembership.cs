@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Records;
 
@@ -29,6 +30,10 @@ internal abstract class GroupMembership(ConsumerOptions options)
 
     /// <summary>Why the coordinator did not take the last request, if that is only waited out.</summary>
     public ErrorCode RetriedError { get; private set; }
+
+    /// <summary>Why the coordinator did not take the last request, if the application must hear of it although the member
+    /// tries again.</summary>
+    public KafkaException? Refusal { get; private set; }
 
     /// <summary>The partitions of this member.</summary>
     public HashSet<TopicAndPartition> Owned { get; } = [];
@@ -109,7 +114,7 @@ internal abstract class GroupMembership(ConsumerOptions options)
             request = IsBackingOff(nowMs) ? null : Request(nowMs);
         }
 
-        (_isOnItsWay, _askedAtMs, RetriedError) = (request is not null, nowMs, ErrorCode.None);
+        (_isOnItsWay, _askedAtMs, RetriedError, Refusal) = (request is not null, nowMs, ErrorCode.None, null);
         return request;
     }
 
@@ -235,23 +240,25 @@ internal abstract class GroupMembership(ConsumerOptions options)
         _notBeforeMs = long.MinValue;
     }
 
-    /// <summary>What all responses of a coordinator have in common; false when the error means more than where and when
-    /// to ask.</summary>
-    protected bool TryRetry(ErrorCode error, long nowMs)
+    /// <summary>Carries out the reactions that all requests of a member share: it tries again after a pause, or fails.
+    /// </summary>
+    /// <returns>Whether it tries again.</returns>
+    protected bool RetryOrFail(Reaction reaction, ErrorCode error, long nowMs, string? brokersText = null)
     {
-        switch (error)
+        switch (reaction)
         {
-            case ErrorCode.NotCoordinator or ErrorCode.CoordinatorNotAvailable or ErrorCode.NetworkException
-                or ErrorCode.RequestTimedOut:
-                IsCoordinatorStale = true;
+            case Reaction.Retry or Reaction.FindCoordinator:
+                IsCoordinatorStale |= reaction == Reaction.FindCoordinator;
+                RetriedError = error;
                 break;
-            case ErrorCode.CoordinatorLoadInProgress:
+            case Reaction.Report:
+                Refusal = KafkaException.For(error, $"group {Options.GroupId}", brokersText);
                 break;
             default:
+                FailWith(error, brokersText);
                 return false;
         }
 
-        RetriedError = error;
         Retry(nowMs);
         return true;
     }

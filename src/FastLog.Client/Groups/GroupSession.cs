@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Text.RegularExpressions;
+using FastLog.Client.Errors;
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -384,20 +385,34 @@ internal sealed class GroupSession : IDisposable
             : _options.RequestTimeoutMs;
         using CancellationTokenSource timeout = new(TimeSpan.FromMilliseconds(timeoutMs), _options.TimeProvider);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _ending.Token);
+        KafkaException? refusal = null;
         try
         {
             await SendAsync(request, ConnectionUse.Membership, Take, either.Token).ConfigureAwait(false);
             _onAnswer();
         }
-        catch (Exception e) when (!_ending.IsCancellationRequested && IsLoss(e))
+        catch (Exception e) when (!_ending.IsCancellationRequested && ReactionTo(e) != Reaction.Fail)
         {
-            _cluster.Retries.Add(
-                $"group {_coordinator.GroupId}",
-                timeout.IsCancellationRequested ? new KafkaException(ErrorCode.RequestTimedOut) : e);
+            if (ReactionTo(e) == Reaction.Report)
+            {
+                refusal = (KafkaException)e;
+            }
+            else
+            {
+                _cluster.Retries.Add(
+                    $"group {_coordinator.GroupId}",
+                    timeout.IsCancellationRequested ? new KafkaException(ErrorCode.RequestTimedOut) : e);
+            }
+
             lock (_gate)
             {
                 _membership.OnRequestLost(NowMs);
             }
+        }
+
+        if (refusal is not null)
+        {
+            _onRefusal(refusal);
         }
 
         void Take(IResponse response)
@@ -405,6 +420,7 @@ internal sealed class GroupSession : IDisposable
             lock (_gate)
             {
                 _membership.OnResponse(response, NowMs);
+                refusal = _membership.Refusal;
                 if (_membership.RetriedError != ErrorCode.None)
                 {
                     _cluster.Retries.Add($"group {_coordinator.GroupId}", _membership.RetriedError);
@@ -413,11 +429,12 @@ internal sealed class GroupSession : IDisposable
         }
     }
 
-    /// <summary>No answer came, and another attempt may get one.</summary>
-    private static bool IsLoss(Exception e) => e switch
+    /// <summary>The request did not reach the coordinator, or its answer did not come.</summary>
+    private static Reaction ReactionTo(Exception e) => e switch
     {
-        KafkaException refused => refused.IsRetriable || GroupCoordinator.IsWorthRetrying(refused.ErrorCode),
-        _ => e is ConnectionLostException or OperationCanceledException or ObjectDisposedException,
+        KafkaException refused => ClusterErrors.FindCoordinator(refused.ErrorCode),
+        ConnectionLostException or OperationCanceledException or ObjectDisposedException => Reaction.FindCoordinator,
+        _ => Reaction.Fail,
     };
 
     private async Task SendAsync(

@@ -69,6 +69,10 @@ public sealed class ClusterMetadata
             ? known.Partitions[partition].LeaderId
             : -1;
 
+    /// <summary>The partition, or null when it is not known.</summary>
+    internal PartitionMetadata? PartitionOf(TopicAndPartition name) =>
+        Topic(name.Topic)?.Partitions.ElementAtOrDefault(name.Partition);
+
     /// <summary>The same brokers as <paramref name="answer"/>, with the topics of this one that it does not speak of.
     /// </summary>
     internal ClusterMetadata Merge(ClusterMetadata answer, IReadOnlySet<string> forgotten) =>

@@ -21,6 +21,10 @@ public enum OffsetReset
 
     /// <summary>To the end; what comes from now on is read.</summary>
     Latest,
+
+    /// <summary>To the first record that is younger than <see cref="ConsumerOptions.OffsetResetDuration"/>, or to the end
+    /// if there is none (by_duration, KIP-1106).</summary>
+    ByDuration,
 }
 
 /// <summary>Settings of a <see cref="Consumer"/>. Sizes are in bytes, times in milliseconds.</summary>
@@ -44,8 +48,21 @@ public sealed partial record ConsumerOptions : ClientOptions
 
     /// <summary>Where to go when the wanted offset is not in the log (auto.offset.reset). When a new leader lacks
     /// records that were read (KIP-320), reading goes back to where the logs part, or fails with
-    /// <see cref="OffsetReset.None"/>.</summary>
+    /// <see cref="OffsetReset.None"/>. When the leader cannot say where they part, the offset counts as not in the log.
+    /// </summary>
     public OffsetReset OffsetReset { get; init; } = OffsetReset.Earliest;
+
+    /// <summary>How far <see cref="OffsetReset.ByDuration"/> goes back from the time of the reset.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">It is negative.</exception>
+    public TimeSpan OffsetResetDuration
+    {
+        get;
+        init
+        {
+            ArgumentOutOfRangeException.ThrowIfLessThan(value, TimeSpan.Zero);
+            field = value;
+        }
+    }
 
     /// <summary>Whether reading goes on when a topic was deleted and one of the same name made: at the first record of the new
     /// one, or at the time that was asked for. Otherwise, and with <see cref="OffsetReset.None"/>, reading it fails: with

@@ -136,6 +136,12 @@ internal sealed class DeliveryEngine : IAsyncDisposable
                 partition.LastRefusal = new Refusal(error, text ?? error.Message(), firstAt);
                 Cluster.Retries.Add($"{partition.Topic}-{partition.Index}", error, text);
                 break;
+            case Verdict.Split:
+                Cluster.Retries.Add(
+                    $"{partition.Topic}-{partition.Index}",
+                    error,
+                    "a batch is larger than the topic allows, so the producer splits it");
+                break;
             case Verdict.Delivered:
                 if (partition.LastRefusal is not null)
                 {

@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 
 namespace FastLog.Client;
@@ -14,6 +15,9 @@ internal enum Verdict
     /// <summary>It is sent again under a new sequence number: the broker said that it is not stored.</summary>
     RetryWithNewSequence,
 
+    /// <summary>Its records are sent again in smaller batches.</summary>
+    Split,
+
     /// <summary>It is given up.</summary>
     Fail,
 }
@@ -28,6 +32,8 @@ internal enum Verdict
 /// <param name="HasLaterDelivered">A batch after it, of the same epoch, is stored.</param>
 /// <param name="IsExpired">Its delivery timeout has passed, or its retries are used up.</param>
 /// <param name="MayBeStored">An attempt may have stored it, and all before it.</param>
+/// <param name="CanSplit">It has several records, and time is left. A split does not count as a retry.</param>
+/// <param name="IsTransactional">Only the coordinator can give its producer a new epoch.</param>
 internal readonly record struct BatchOutcome(
     ErrorCode Error,
     bool HasSequence,
@@ -36,7 +42,9 @@ internal readonly record struct BatchOutcome(
     bool HasLaterInFlight,
     bool HasLaterDelivered,
     bool IsExpired,
-    bool MayBeStored = false);
+    bool MayBeStored = false,
+    bool CanSplit = false,
+    bool IsTransactional = false);
 
 /// <summary>
 /// The rules of retrying. A batch keeps its sequence number until the broker has said that it is not stored; only then
@@ -44,20 +52,17 @@ internal readonly record struct BatchOutcome(
 /// </summary>
 internal static class DeliveryRules
 {
-    public static Verdict Judge(in BatchOutcome outcome) => outcome.Error switch
+    public static Verdict Judge(in BatchOutcome outcome) => ProducerErrors.Produce(outcome.Error) switch
     {
-        ErrorCode.None => Verdict.Delivered,
-
-        // Stored before, so long ago that the broker no longer knows the offset.
-        ErrorCode.DuplicateSequenceNumber => Verdict.Delivered,
-        _ when outcome.HasSequence && IsOutOfOrder(outcome.Error) => JudgeOutOfOrder(outcome),
-        _ when !outcome.Error.IsRetriable() || outcome.IsExpired => Verdict.Fail,
-        _ => Verdict.Retry,
+        Reaction.Accept => Verdict.Delivered,
+        Reaction.CheckSequence when outcome.HasSequence => JudgeOutOfOrder(outcome),
+        Reaction.Split when outcome.CanSplit => Verdict.Split,
+        Reaction.Retry when !outcome.IsExpired => Verdict.Retry,
+        _ => Verdict.Fail,
     };
 
     /// <summary>Whether an answer says that a batch does not follow the last one that the broker knows of.</summary>
-    public static bool IsOutOfOrder(ErrorCode error) =>
-        error is ErrorCode.OutOfOrderSequenceNumber or ErrorCode.UnknownProducerId;
+    public static bool IsOutOfOrder(ErrorCode error) => ProducerErrors.Produce(error) == Reaction.CheckSequence;
 
     /// <summary>Whether the batch may be stored in spite of an error. Brokers say the others before they append.</summary>
     public static bool LeavesDoubt(ErrorCode error) =>
@@ -78,12 +83,15 @@ internal static class DeliveryRules
             return Verdict.Fail;
         }
 
+        // A broker that has forgotten an idle producer has lost no records, and takes the first batch of a new epoch.
+        var isForgotten = outcome is { Error: ErrorCode.UnknownProducerId, IsTransactional: false };
+
         // Expected while a batch before this one is being retried, or after one was given up. Otherwise the broker has
         // lost records that it acknowledged, and the caller must hear of it. Which it is, the answers to later batches
         // may tell. A refusal does not undo an earlier attempt: it may come from a leader that was replaced, or from one
         // that has forgotten the batch.
         return outcome.HasEarlierUnresolved || outcome.HasLaterInFlight ? Verdict.Retry
-            : outcome.HasEarlierFailed && !outcome.MayBeStored ? Verdict.RetryWithNewSequence
+            : (outcome.HasEarlierFailed || isForgotten) && !outcome.MayBeStored ? Verdict.RetryWithNewSequence
             : Verdict.Fail;
     }
 }

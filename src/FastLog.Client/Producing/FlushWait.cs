@@ -14,6 +14,9 @@ internal sealed class FlushWait
     /// <summary>No batch is added any more.</summary>
     public void AllAdded() => OnBatchEnded();
 
+    /// <summary>Several batches take the place of one that has not ended.</summary>
+    public void OnBatchSplit(int partsCount) => Interlocked.Add(ref _batchesLeft, partsCount - 1);
+
     public void OnBatchEnded()
     {
         if (Interlocked.Decrement(ref _batchesLeft) == 0)

@@ -82,12 +82,13 @@ internal sealed partial class PartitionQueue
             _isRetrying = false;
             _queue.Remove(next);
             _inFlight.Add(next);
+            next.WasSent = true;
             batch = next;
             return TakeResult.Taken;
         }
     }
 
-    /// <summary>Judges a batch that came back. Unless it is retried it belongs to the caller, who reports it.</summary>
+    /// <summary>Judges a batch that came back. If it is delivered or has failed, the caller reports it.</summary>
     /// <param name="batch">The batch.</param>
     /// <param name="error">The broker's answer, or <see cref="ErrorCode.NetworkException"/> without one.</param>
     /// <param name="now">The clock's timestamp.</param>
@@ -109,7 +110,9 @@ internal sealed partial class PartitionQueue
                 HasLaterInFlight: isOutOfOrder && HasLaterInFlight(batch),
                 HasLaterDelivered: batch.Number < _deliveredNumber && batch.Assignment.IsOfSameEpoch(_delivered),
                 IsExpired(batch, now) || batch.RetriesCount >= Options.RetriesMax,
-                MayBeStored: batch.MayBeStored && batch.Number < _unstoredNumber);
+                MayBeStored: batch.MayBeStored && batch.Number < _unstoredNumber,
+                CanSplit: batch.RecordsCount > 1 && !IsExpired(batch, now),
+                IsTransactional: resources.Transactions is not null);
             Verdict verdict = DeliveryRules.Judge(outcome);
             switch (verdict)
             {
@@ -130,7 +133,11 @@ internal sealed partial class PartitionQueue
                     _isKnownToBroker &= !outcome.HasLaterInFlight;
                     Retry(batch, now);
                     break;
+                case Verdict.Split:
+                    Split(batch, now);
+                    break;
                 case Verdict.RetryWithNewSequence:
+                    _hasGap = true;
                     NoteIfUnstored(batch);
                     (batch.Assignment, batch.MayBeStored) = (SequenceAssignment.None, false);
                     Retry(batch, now);
@@ -195,9 +202,13 @@ internal sealed partial class PartitionQueue
 
     private ProducerBatch? NextToSend(long now, ref long wakeAt)
     {
-        if (_hasGap && FirstAssigned() is { } unresolved)
+        if (_hasGap)
         {
-            return unresolved;
+            UnassignUnsentParts();
+            if (FirstAssigned() is { } unresolved)
+            {
+                return unresolved;
+            }
         }
 
         if (_queue.First is null && _open is { } open)

@@ -35,12 +35,12 @@ internal sealed partial class PartitionQueue(string topic, int index, ProducerRe
 {
     private const int RecordOverheadBytesMax = 48;
 
-    private readonly int _batchSizeBytes = resources.Options.BatchSizeBytes;
     private readonly int _batchRecordsMax = resources.Options.BatchRecordsMax;
     private readonly AppendOutcome _whenOpen = resources.Options.LingerMs == 0 ? AppendOutcome.Ready : 0;
     private readonly Lock _gate = new();
     private readonly List<ProducerBatch> _inFlight = [];
     private readonly List<ProducerBatch> _reporting = [];
+    private int _batchSizeBytes = resources.Options.BatchSizeBytes;
     private BatchQueue _queue;
     private ProducerBatch? _open;
     private long _nextNumber;
@@ -214,14 +214,15 @@ internal sealed partial class PartitionQueue(string topic, int index, ProducerRe
 
     private ProducerBatch OpenBatch(IDeliveryHandler handler)
     {
+        long now = Options.TimeProvider.GetTimestamp();
         ProducerBatch batch = resources.Batches.Rent();
         batch.Open(
             this,
             handler,
             _nextNumber++,
-            Options.TimeProvider.GetTimestamp(),
+            now,
             Options.CompressionType,
-            _batchSizeBytes,
+            BatchSizeAt(now),
             _planned,
             isTransactional: resources.Transactions is not null);
         _open = batch;

@@ -22,13 +22,16 @@ internal sealed class ProducerBatch : IDisposable
     public IDeliveryHandler? Handler { get; private set; }
 
     /// <summary>The batch's place among those of its partition.</summary>
-    public long Number { get; private set; }
+    public long Number { get; set; }
 
     /// <summary>When its first record came, as a timestamp of the clock.</summary>
     public long OpenedAt { get; private set; }
 
     /// <summary>Whether it was sent under its sequence number without an answer that says what became of it.</summary>
     public bool MayBeStored { get; set; }
+
+    /// <summary>Whether a sender has taken it. A part of a split batch has its sequence number before that.</summary>
+    public bool WasSent { get; set; }
 
     /// <summary>How often it has come back to be sent again.</summary>
     public int RetriesCount { get; set; }
@@ -73,6 +76,7 @@ internal sealed class ProducerBatch : IDisposable
         Number = number;
         OpenedAt = openedAt;
         MayBeStored = false;
+        WasSent = false;
         RetriesCount = 0;
         Assignment = SequenceAssignment.None;
         _builtWith = planned;
@@ -95,19 +99,53 @@ internal sealed class ProducerBatch : IDisposable
         ReadOnlySpan<RecordHeader> headers,
         long token)
     {
-        int index = _builder.RecordsCount;
         if (!_builder.TryAppend(timestampMs, key, keyIsNull, value, valueIsNull, headers))
         {
             return false;
         }
 
-        if (index == _tokens.Length)
+        KeepToken(token);
+        return true;
+    }
+
+    /// <summary>
+    /// Copies the records into batches of at most <paramref name="sizeMaxBytes"/> before compression, or of one record.
+    /// The parts are numbered from this batch's number on. They take over its sequence numbers, its deadline, its buffer
+    /// memory and the flushes that wait for it.
+    /// </summary>
+    public List<ProducerBatch> Split(int sizeMaxBytes, BatchPool pool)
+    {
+        Build();
+        var view = new RecordBatchView(_bytes.Span);
+        using var scratch = new PooledBufferWriter();
+        List<ProducerBatch> parts = [];
+        foreach (var record in view.Records(scratch, EstimatedSizeInBytes))
         {
-            GrowTokens();
+            long token = _tokens[record.OffsetDelta];
+            if (parts.Count > 0 && parts[^1].TryAppend(record, token))
+            {
+                continue;
+            }
+
+            var assignment = Assignment.IsAssigned ? Assignment.After(record.OffsetDelta) : Assignment;
+            var part = pool.Rent();
+            part.Open(
+                Partition!,
+                Handler!,
+                Number + parts.Count,
+                OpenedAt,
+                view.Header.CompressionType,
+                sizeMaxBytes,
+                assignment,
+                view.Header.IsTransactional);
+            (part.Assignment, part.MayBeStored, part.RetriesCount) = (assignment, MayBeStored, RetriesCount);
+            bool appended = part.TryAppend(record, token);
+            Invariant.Check(appended, "an empty batch refused a record");
+            parts.Add(part);
         }
 
-        _tokens[index] = token;
-        return true;
+        HandOver(parts);
+        return parts;
     }
 
     /// <summary>Makes the bytes to send, with <see cref="Assignment"/> in their header.</summary>
@@ -150,7 +188,42 @@ internal sealed class ProducerBatch : IDisposable
         _builtWith = Assignment;
     }
 
+    private bool TryAppend(RecordView record, long token)
+    {
+        if (!_builder.TryAppend(record with { Offset = RecordsCount }))
+        {
+            return false;
+        }
+
+        KeepToken(token);
+        return true;
+    }
+
+    private void KeepToken(long token)
+    {
+        int index = RecordsCount - 1;
+        if (index == _tokens.Length)
+        {
+            GrowTokens();
+        }
+
+        _tokens[index] = token;
+    }
+
     private void GrowTokens() => Array.Resize(ref _tokens, Math.Max(16, _tokens.Length * 2));
+
+    private void HandOver(List<ProducerBatch> parts)
+    {
+        foreach (var part in parts)
+        {
+            part.ReservedBytes = part == parts[^1] ? ReservedBytes : Math.Min(ReservedBytes, part.EstimatedSizeInBytes);
+            ReservedBytes -= part.ReservedBytes;
+            part.Flushes.AddRange(Flushes);
+        }
+
+        Flushes.ForEach(flush => flush.OnBatchSplit(parts.Count));
+        Flushes.Clear();
+    }
 }
 
 /// <summary>The producer id, epoch and first sequence number that a batch goes out with.</summary>

@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -70,7 +71,7 @@ internal sealed class ProducerIdSource(ClusterClient cluster, ProducerOptions op
         {
             cluster.Retries.Add("getting a producer id", e);
             Volatile.Write(ref _lastFailure, e);
-            if (!e.IsRetriable)
+            if (ProducerErrors.InitProducerId(e.ErrorCode) is Reaction.Fail or Reaction.EndProducer)
             {
                 onAnswer(e);
             }

@@ -178,6 +178,7 @@ public static class KafkaProperties
     private static ConsumerOptions OfConsumer(PropertyReader reader)
     {
         var usual = new ConsumerOptions();
+        var resetDuration = reader.DurationAfter("auto.offset.reset", "by_duration:");
         return new ConsumerOptions
         {
             GroupId = reader.Text("group.id"),
@@ -199,9 +200,11 @@ public static class KafkaProperties
             MaxPollIntervalMs = reader.Number("max.poll.interval.ms", usual.MaxPollIntervalMs, 1),
             EnableAutoCommit = reader.Flag("enable.auto.commit", usual.EnableAutoCommit),
             AutoCommitIntervalMs = reader.Number("auto.commit.interval.ms", usual.AutoCommitIntervalMs),
-            OffsetReset = reader.Choice(
+            OffsetReset = resetDuration is not null ? OffsetReset.ByDuration : reader.Choice(
                 "auto.offset.reset", usual.OffsetReset, ("earliest", OffsetReset.Earliest),
-                ("latest", OffsetReset.Latest), ("none", OffsetReset.None)),
+                ("latest", OffsetReset.Latest), ("none", OffsetReset.None),
+                ("by_duration:PnDTnHnMn.nS", OffsetReset.ByDuration)),
+            OffsetResetDuration = resetDuration ?? usual.OffsetResetDuration,
             IsolationLevel = reader.Choice(
                 "isolation.level", usual.IsolationLevel, ("read_uncommitted", IsolationLevel.ReadUncommitted),
                 ("read_committed", IsolationLevel.ReadCommitted)),

@@ -46,6 +46,13 @@ internal sealed class PropertyReader(IReadOnlyDictionary<string, string> propert
             ? [.. text.Split(',', StringSplitOptions.TrimEntries).Select(word => Choose(key, word, choices))]
             : otherwise;
 
+    /// <summary>The duration in a value that begins with <paramref name="prefix"/>; null for any other value.</summary>
+    /// <exception cref="FormatException">No duration follows the prefix.</exception>
+    public TimeSpan? DurationAfter(string key, string prefix) =>
+        Text(key) is not { } text || !text.StartsWith(prefix, StringComparison.OrdinalIgnoreCase) ? null
+        : IsoDuration.Parse(text[prefix.Length..])
+            ?? throw Unusable(key, text, $"{prefix}PnDTnHnMn.nS that is not negative, such as {prefix}PT1H");
+
     private static T Choose<T>(string key, string text, (string Name, T Value)[] choices) =>
         Array.FindIndex(choices, one => one.Name.Equals(text, StringComparison.OrdinalIgnoreCase)) is >= 0 and var index
             ? choices[index].Value

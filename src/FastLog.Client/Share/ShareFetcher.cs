@@ -1,4 +1,4 @@
-using FastLog.Protocol;
+using FastLog.Client.Errors;
 
 namespace FastLog.Client.Share;
 
@@ -32,6 +32,13 @@ internal sealed class ShareFetcher(ShareMembership membership, ClusterClient clu
             }
 
             var routes = membership.Routes;
+
+            // Every leader is asked first, so that a topic that is refused does not starve the others.
+            if (askedCount >= routes.Length && membership.TakeRefusal() is { } refusal)
+            {
+                throw refusal;
+            }
+
             var leftMs = Math.Max(0, timeoutMs - Time.GetElapsedTime(startedAt).TotalMilliseconds);
             if (leftMs == 0 && askedCount >= Math.Max(1, routes.Length))
             {
@@ -56,9 +63,6 @@ internal sealed class ShareFetcher(ShareMembership membership, ClusterClient clu
             }
         }
     }
-
-    private static bool IsWorthRetrying(KafkaException failure) => failure.IsRetriable
-        || failure.ErrorCode is ErrorCode.BrokerNotAvailable or ErrorCode.UnknownMemberId or ErrorCode.FencedStateEpoch;
 
     private Task<ShareFetchResult>? StartFetch(ShareMembership.Route[] routes, int recordsMax, int waitMs)
     {
@@ -114,7 +118,7 @@ internal sealed class ShareFetcher(ShareMembership membership, ClusterClient clu
                 return records;
             }
 
-            if (failure is not null && !IsWorthRetrying(failure))
+            if (failure is not null && ConsumerErrors.ShareFetch(failure.ErrorCode) == Reaction.Report)
             {
                 throw failure;
             }

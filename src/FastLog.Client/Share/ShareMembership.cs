@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
@@ -16,6 +17,7 @@ internal sealed class ShareMembership(IReadOnlyList<string> topics, ClusterClien
     private volatile Route[] _routes = [];
     private volatile KafkaException? _failure;
     private volatile TaskCompletionSource _staleLeaders = NewSignal();
+    private KafkaException? _refusal;
     private int _epoch;
     private int _intervalMs = options.RetryBackoffMsMax;
     private bool _isRouted;
@@ -27,6 +29,9 @@ internal sealed class ShareMembership(IReadOnlyList<string> topics, ClusterClien
     /// <summary>The assigned partitions that have a leader, by leader.</summary>
     /// <exception cref="KafkaException">The group refused this member for good.</exception>
     public Route[] Routes => _failure is { } failure ? throw failure : _routes;
+
+    /// <summary>What a poll must throw although the member keeps trying, or null.</summary>
+    public KafkaException? TakeRefusal() => Interlocked.Exchange(ref _refusal, null);
 
     /// <summary>A fetch failed, so a leader may have moved.</summary>
     public void OnLeadersStale() => _staleLeaders.TrySetResult();
@@ -78,19 +83,32 @@ internal sealed class ShareMembership(IReadOnlyList<string> topics, ClusterClien
         {
             await step.ConfigureAwait(false);
         }
-        catch (KafkaException e) when (e.ErrorCode is ErrorCode.UnknownMemberId or ErrorCode.FencedMemberEpoch)
-        {
-            _epoch = JoiningEpoch;
-        }
-        catch (KafkaException e) when (e.IsRetriable)
-        {
-            cluster.Retries.Add($"group {options.GroupId}", e);
-            _coordinator.Forget();
-        }
         catch (KafkaException e)
         {
-            _failure ??= e;
+            switch (GroupErrors.ShareGroupHeartbeat(e.ErrorCode))
+            {
+                case Reaction.JoinAnew:
+                    _epoch = JoiningEpoch;
+                    break;
+                case Reaction.Retry or Reaction.FindCoordinator:
+                    cluster.Retries.Add($"group {options.GroupId}", e);
+                    _coordinator.Forget();
+                    break;
+                case Reaction.Report:
+                    Report(e);
+                    break;
+                default:
+                    _failure ??= e;
+                    break;
+            }
         }
+    }
+
+    private void Report(KafkaException refusal)
+    {
+        // Polls that find records do not throw, so the log hears of it too.
+        cluster.Retries.Add($"group {options.GroupId}", refusal);
+        Volatile.Write(ref _refusal, refusal);
     }
 
     private async Task HeartbeatAsync(CancellationToken cancellationToken)
@@ -132,7 +150,6 @@ internal sealed class ShareMembership(IReadOnlyList<string> topics, ClusterClien
     {
         var errors = await cluster.RefreshAsync(topics, options.AllowAutoCreateTopics ?? false, cancellationToken)
             .ConfigureAwait(false);
-        _failure ??= cluster.CheckSubscribed(topics, errors);
         var metadata = cluster.Metadata;
         _routes =
         [
@@ -144,6 +161,11 @@ internal sealed class ShareMembership(IReadOnlyList<string> topics, ClusterClien
                select new Route(led.Key, [.. led]),
         ];
         _isRouted = _routes.Sum(route => route.Partitions.Count) == _assignment.Count;
+        if (cluster.CheckSubscribed(topics, errors) is { } refusal)
+        {
+            _isRouted = false;
+            Report(refusal);
+        }
     }
 
     /// <summary>The assigned partitions that one broker leads.</summary>

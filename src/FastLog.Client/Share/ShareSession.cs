@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using Microsoft.Extensions.Logging;
@@ -189,6 +190,8 @@ internal sealed class ShareSession(int nodeId, string memberId, ClusterClient cl
         return taken;
     }
 
+    /// <summary>Sends acknowledgements, and again those that a leader refuses for now.</summary>
+    /// <returns>The first refusal that is final, or null.</returns>
     private async Task<KafkaException?> AcknowledgeAsync(Acknowledgements sent, int epoch)
     {
         if (_connection is null || (sent.Count == 0 && epoch != ClosingEpoch))
@@ -196,6 +199,29 @@ internal sealed class ShareSession(int nodeId, string memberId, ClusterClient cl
             return null;
         }
 
+        var startedAt = options.TimeProvider.GetTimestamp();
+        KafkaException? failure = null;
+        for (var failures = 1; ; failures++)
+        {
+            var mayRetry = epoch != ClosingEpoch
+                && options.TimeProvider.GetElapsedTime(startedAt).TotalMilliseconds < options.ApiTimeoutMs;
+            Acknowledgements again = [];
+            var refusal = await AcknowledgeOnceAsync(_connection, sent, epoch, mayRetry ? again : null)
+                .ConfigureAwait(false);
+            failure ??= refusal;
+            if (again.Count == 0)
+            {
+                return failure;
+            }
+
+            await Task.Delay(RetryBackoff.From(options).After(failures), options.TimeProvider).ConfigureAwait(false);
+            (sent, epoch) = (again, _epoch);
+        }
+    }
+
+    private async Task<KafkaException?> AcknowledgeOnceAsync(
+        BrokerConnection connection, Acknowledgements sent, int epoch, Acknowledgements? again)
+    {
         var request = new ShareAcknowledgeRequest
         {
             GroupId = options.GroupId,
@@ -205,9 +231,9 @@ internal sealed class ShareSession(int nodeId, string memberId, ClusterClient cl
         request.AddPartitions(sent);
         try
         {
-            var response = await _connection.RequestAsync(request, CancellationToken.None).ConfigureAwait(false);
+            var response = await connection.RequestAsync(request, CancellationToken.None).ConfigureAwait(false);
             Advance(response.ErrorCode, response.ErrorMessage);
-            return Settle(sent, partition => response.Responses
+            return Settle(sent, again, partition => response.Responses
                 .Where(topic => topic.TopicId == partition.TopicId).SelectMany(topic => topic.Partitions)
                 .Where(data => data.PartitionIndex == partition.Index)
                 .Select(data => (data.ErrorCode, data.ErrorMessage)));
@@ -225,7 +251,7 @@ internal sealed class ShareSession(int nodeId, string memberId, ClusterClient cl
         var answers = response.Responses
             .SelectMany(topic => topic.Partitions, (topic, data) => (topic.TopicId, Data: data))
             .ToLookup(answer => (answer.TopicId, answer.Data.PartitionIndex), answer => answer.Data);
-        Report(Settle(sent, partition => answers[(partition.TopicId, partition.Index)]
+        Report(Settle(sent, again: null, partition => answers[(partition.TopicId, partition.Index)]
             .Select(data => (data.AcknowledgeErrorCode, data.AcknowledgeErrorMessage))));
         List<ShareRecord> records = [];
         KafkaException? failure = null;
@@ -248,9 +274,12 @@ internal sealed class ShareSession(int nodeId, string memberId, ClusterClient cl
         return new ShareFetchResult(records, failure);
     }
 
-    /// <summary>Confirms what the broker took, and returns the first refusal.</summary>
-    private static KafkaException? Settle(
-        Acknowledgements sent, Func<SharePartition, IEnumerable<(ErrorCode, string?)>> answersOf)
+    /// <summary>Confirms what the broker took, and returns the first refusal. Those that may pass go into
+    /// <paramref name="again"/> instead, if there is one.</summary>
+    private KafkaException? Settle(
+        Acknowledgements sent,
+        Acknowledgements? again,
+        Func<SharePartition, IEnumerable<(ErrorCode, string?)>> answersOf)
     {
         KafkaException? failure = null;
         foreach (var (partition, acknowledgements) in sent)
@@ -258,9 +287,15 @@ internal sealed class ShareSession(int nodeId, string memberId, ClusterClient cl
             var (error, text) = answersOf(partition)
                 .FirstOrDefault((
                     ErrorCode.UnknownServerError, "the broker's response has no result for the partition"));
-            if (error == ErrorCode.None)
+            var reaction = ConsumerErrors.ShareAcknowledge(error);
+            if (reaction == Reaction.Accept)
             {
                 acknowledgements.Confirm();
+            }
+            else if (reaction == Reaction.Retry && again is not null)
+            {
+                cluster.Retries.Add($"acknowledging {partition}", error, text);
+                again.Add(partition, acknowledgements);
             }
             else
             {

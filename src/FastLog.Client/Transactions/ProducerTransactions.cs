@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -195,8 +196,9 @@ internal sealed class ProducerTransactions(
         catch (KafkaException e)
         {
             // Whoever was fenced before the first question was answered may have been so after it was committed.
-            throw Fail(TransactionErrors.IsFenced(e.ErrorCode)
-                ? TransactionErrors.Fatal(e, mayHaveCommitted: _commitsAsked > 1)
+            throw Fail(ProducerErrors.EndTxn(e.ErrorCode) == Reaction.EndProducer
+                ? TransactionErrors.Fatal(
+                    e, mayHaveCommitted: _commitsAsked > 1 && TransactionErrors.IsFenced(e.ErrorCode))
                 : TransactionErrors.InTransaction(e.ErrorCode, e.Message, e));
         }
 
@@ -282,7 +284,7 @@ internal sealed class ProducerTransactions(
                 _state.Take(producerId, epoch);
             }
         }
-        catch (KafkaException e) when (!e.IsRetriable)
+        catch (KafkaException e) when (ProducerErrors.InitProducerId(e.ErrorCode) == Reaction.EndProducer)
         {
             throw Fail(TransactionErrors.Fatal(e));
         }

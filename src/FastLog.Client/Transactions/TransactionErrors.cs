@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 
 namespace FastLog.Client.Transactions;
@@ -6,10 +7,9 @@ namespace FastLog.Client.Transactions;
 /// cannot.</summary>
 internal static class TransactionErrors
 {
-    /// <summary>An error in the middle of a transaction. That an epoch is too old is no proof that another producer has
-    /// followed: the coordinator may have aborted a transaction that took too long. The abort finds out.</summary>
+    /// <summary>An error in the middle of a transaction.</summary>
     public static KafkaException InTransaction(ErrorCode error, string message, Exception? cause = null) =>
-        Make(error, message, cause, EndsProducer(error));
+        Make(error, message, cause, ProducerErrors.InTransaction(error) == Reaction.EndProducer);
 
     /// <summary>An error of the coordinator that is final for the producer.</summary>
     public static KafkaException Fatal(KafkaException cause, bool mayHaveCommitted = false) => new(
@@ -39,8 +39,4 @@ internal static class TransactionErrors
 
     private static KafkaException Make(ErrorCode error, string message, Exception? cause, bool isFatal) =>
         new(error, message, cause) { IsFatal = isFatal, RequiresAbort = !isFatal };
-
-    private static bool EndsProducer(ErrorCode error) => error is ErrorCode.ProducerFenced
-        or ErrorCode.InvalidProducerIdMapping or ErrorCode.TransactionalIdAuthorizationFailed
-        or ErrorCode.ClusterAuthorizationFailed or ErrorCode.UnsupportedVersion;
 }

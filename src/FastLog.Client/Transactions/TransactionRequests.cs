@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -28,7 +29,7 @@ internal sealed class TransactionRequests(ClusterClient cluster, ProducerOptions
             connection.FeatureLevel(VersionFeature) >= 2
             && connection.Supports(ApiKey.EndTxn, EndTxnVersionMaxOfOld + 1)),
         options.ApiTimeoutMs,
-        null,
+        ClusterErrors.FindCoordinator,
         cancellationToken);
 
     /// <summary>Asks for an id and epoch, which ends the transaction of whoever had the id before.</summary>
@@ -61,7 +62,7 @@ internal sealed class TransactionRequests(ClusterClient cluster, ProducerOptions
                 return (answer.ProducerId, answer.ProducerEpoch);
             },
             options.ApiTimeoutMs,
-            static error => error.IsRetriable(),
+            ProducerErrors.InitProducerId,
             cancellationToken);
     }
 
@@ -97,8 +98,7 @@ internal sealed class TransactionRequests(ClusterClient cluster, ProducerOptions
                 {
                     foreach (var partition in topic.ResultsByPartition)
                     {
-                        // Of a request that was refused for one partition, the others were not tried.
-                        if (partition.PartitionErrorCode != ErrorCode.OperationNotAttempted)
+                        if (ProducerErrors.AddPartitionsToTxn(partition.PartitionErrorCode) != Reaction.Accept)
                         {
                             ThrowOnError(partition.PartitionErrorCode, $"{topic.Name}-{partition.PartitionIndex}");
                         }
@@ -108,7 +108,7 @@ internal sealed class TransactionRequests(ClusterClient cluster, ProducerOptions
                 return true;
             },
             options.DeliveryTimeoutMs,
-            static error => error.IsRetriable(),
+            ProducerErrors.AddPartitionsToTxn,
             cancellationToken);
     }
 
@@ -131,7 +131,7 @@ internal sealed class TransactionRequests(ClusterClient cluster, ProducerOptions
                 return true;
             },
             options.ApiTimeoutMs,
-            static error => error.IsRetriable(),
+            ProducerErrors.AddOffsetsToTxn,
             cancellationToken);
     }
 
@@ -192,7 +192,7 @@ internal sealed class TransactionRequests(ClusterClient cluster, ProducerOptions
                 return true;
             },
             options.ApiTimeoutMs,
-            static error => error.IsRetriable(),
+            ProducerErrors.TxnOffsetCommit,
             cancellationToken);
     }
 
@@ -231,7 +231,7 @@ internal sealed class TransactionRequests(ClusterClient cluster, ProducerOptions
                     : (answer.ProducerId, answer.ProducerEpoch);
             },
             int.MaxValue,
-            static error => error.IsRetriable(),
+            ProducerErrors.EndTxn,
             cancellationToken);
     }
 

@@ -212,6 +212,12 @@ internal sealed class TopicFeed(
                 var gap = appender.Advance.Jump(partition.Partition, target, context.NowMs);
                 Logger.LogWarning("table {Table}: {Gap}", condition.Table, gap);
             }
+            else if (truncation is not null)
+            {
+                // The leader cannot say where the logs part. Going back could store rows twice, so only the epoch goes.
+                appender.Advance.Reached[partition.Partition] = target;
+                Logger.LogWarning("table {Table}: {Reason}", condition.Table, failure.Message);
+            }
             else
             {
                 PauseDamaged(partition, failure);

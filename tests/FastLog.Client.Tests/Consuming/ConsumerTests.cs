@@ -121,7 +121,7 @@ public class ConsumerTests
     }
 
     [Fact]
-    public async Task A_damaged_log_is_an_error_and_not_tried_for_ever()
+    public async Task A_damaged_log_is_an_error_and_a_seek_gets_past_it()
     {
         await using FakeCluster cluster = new();
         FakePartition partition = cluster.Create("t")[0];

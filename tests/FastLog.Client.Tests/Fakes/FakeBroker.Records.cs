@@ -188,7 +188,7 @@ internal sealed partial class FakeBroker
                 FakePartition? partition = _cluster.Partition(topic.Name, wanted.PartitionIndex);
                 found.ErrorCode = partition is null ? ErrorCode.UnknownTopicOrPartition
                     : partition.LeaderId != NodeId ? ErrorCode.NotLeaderOrFollower
-                    : ErrorCode.None;
+                    : partition.ListOffsetsError;
                 if (found.ErrorCode == ErrorCode.None)
                 {
                     found.Offset = wanted.Timestamp switch

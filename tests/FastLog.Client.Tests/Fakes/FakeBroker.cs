@@ -34,6 +34,9 @@ internal sealed partial class FakeBroker : IRequestProcessor, IAsyncDisposable
     /// <summary>Whether it has taken a produce request while it was silent.</summary>
     public bool HoldsProduce { get; private set; }
 
+    /// <summary>May change this broker's answers to Metadata, as if it was cut off from the others.</summary>
+    public Action<MetadataResponse>? ChangeMetadata { get; set; }
+
     public void DisconnectAll()
     {
         foreach (Connection connection in _listener.Connections)
@@ -140,7 +143,11 @@ internal sealed partial class FakeBroker : IRequestProcessor, IAsyncDisposable
                 Complete(header, DeleteTopics(delete), response);
                 break;
             default:
-                if (!AnswerGroups(header, request, response) && !AnswerQuorum(header, request, response))
+                if (AnswerShares(request) is { } answer)
+                {
+                    Complete(header, answer, response);
+                }
+                else if (!AnswerGroups(header, request, response) && !AnswerQuorum(header, request, response))
                 {
                     connection.Close($"no {request.ApiKey} here");
                 }
@@ -210,6 +217,7 @@ internal sealed partial class FakeBroker : IRequestProcessor, IAsyncDisposable
         }
 
         _cluster.ChangeMetadata?.Invoke(answer);
+        ChangeMetadata?.Invoke(answer);
         return answer;
     }
 

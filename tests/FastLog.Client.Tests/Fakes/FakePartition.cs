@@ -29,6 +29,11 @@ internal sealed class FakePartition
     /// <summary>What fetches are answered with.</summary>
     public ErrorCode FetchError { get; set; }
 
+    public ErrorCode ListOffsetsError { get; set; }
+
+    /// <summary>max.message.bytes, which a broker checks before the sequence number.</summary>
+    public int BatchBytesMax { get; set; } = int.MaxValue;
+
     public IReadOnlyList<byte[]> Batches => _batches;
 
     /// <summary>Appends a batch as a leader does; the offset of the first record, or an error.</summary>
@@ -37,6 +42,11 @@ internal sealed class FakePartition
         byte[] batch = bytes.ToArray();
         RecordBatchView view = new(batch);
         Assert.True(view.IsCrcValid);
+        if (batch.Length > BatchBytesMax)
+        {
+            return (ErrorCode.MessageTooLarge, -1);
+        }
+
         RecordBatchHeader header = view.Header;
         if (header.HasProducerId)
         {
@@ -74,8 +84,9 @@ internal sealed class FakePartition
         LeaderEpoch++;
     }
 
-    /// <summary>Where the first batch of a later epoch begins, or the end.</summary>
-    public long EndOffsetOf(int epoch) => _batches.Select(batch => new RecordBatchView(batch).Header)
+    /// <summary>Where the first batch of a later epoch begins, or the end; -1 for an epoch of the future.</summary>
+    public long EndOffsetOf(int epoch) => epoch > LeaderEpoch ? -1 : _batches
+        .Select(batch => new RecordBatchView(batch).Header)
         .Where(header => header.PartitionLeaderEpoch > epoch)
         .Select(header => header.BaseOffset)
         .FirstOrDefault(EndOffset);

@@ -224,7 +224,7 @@ public partial class GroupConsumerTests
     {
         await using FakeCluster cluster = new();
         cluster.Create("t");
-        Group(cluster).Fail(ApiKey.JoinGroup, ErrorCode.GroupMaxSizeReached);
+        Group(cluster).Fail(ApiKey.JoinGroup, ErrorCode.InvalidSessionTimeout);
         RestingTime time = new();
         await using Consumer consumer = new(Options(cluster) with { TimeProvider = time });
         consumer.Subscribe(["t"]);
@@ -327,7 +327,7 @@ public partial class GroupConsumerTests
     }
 
     [Theory]
-    [InlineData(GroupProtocol.Classic, ApiKey.JoinGroup, ErrorCode.GroupMaxSizeReached)]
+    [InlineData(GroupProtocol.Classic, ApiKey.JoinGroup, ErrorCode.InvalidSessionTimeout)]
     [InlineData(GroupProtocol.Classic, ApiKey.Heartbeat, ErrorCode.FencedInstanceId)]
     [InlineData(GroupProtocol.Consumer, ApiKey.ConsumerGroupHeartbeat, ErrorCode.UnreleasedInstanceId)]
     public async Task What_does_not_pass_ends_reading(GroupProtocol protocol, ApiKey api, ErrorCode error)

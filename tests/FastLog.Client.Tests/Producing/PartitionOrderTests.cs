@@ -91,6 +91,21 @@ public sealed class PartitionOrderTests : IAsyncDisposable
         Assert.Equal(Verdict.Fail, Return(Take()!, ErrorCode.OutOfOrderSequenceNumber));
     }
 
+    [Fact]
+    public async Task A_producer_that_the_broker_has_forgotten_goes_on_in_its_next_epoch()
+    {
+        var (second, third) = await SendAsync();
+        var epoch = second.Assignment.ProducerEpoch;
+        Assert.Equal(Verdict.Retry, Return(second, ErrorCode.UnknownProducerId));
+        Assert.Equal(Verdict.Retry, Return(third, ErrorCode.UnknownProducerId));
+
+        Assert.Equal(Verdict.RetryWithNewSequence, Return(Take()!, ErrorCode.UnknownProducerId));
+        Assert.Equal(Verdict.RetryWithNewSequence, Return(Take()!, ErrorCode.UnknownProducerId));
+
+        Assert.Same(second, Take());
+        Assert.Equal((epoch + 1, 0), (second.Assignment.ProducerEpoch, second.Assignment.BaseSequence));
+    }
+
     public async ValueTask DisposeAsync()
     {
         _batches.Dispose();

@@ -172,6 +172,25 @@ public sealed class TransactionTests
         Assert.Equal([0, 1], HeadersOf(partitions[0]).Select(header => (int)header.ProducerEpoch));
     }
 
+    [Fact]
+    public async Task A_producer_without_the_right_to_its_id_starts_once_it_has_it()
+    {
+        await using var cluster = new FakeCluster();
+        cluster.Create("t");
+        cluster.Transactions.Refusal = ErrorCode.TransactionalIdAuthorizationFailed;
+        cluster.Transactions.NextFault = _ => TransactionFault.Refuse;
+        await using var producer = new Producer(Options(cluster));
+
+        var refused = await Assert.ThrowsAsync<KafkaException>(() => producer.BeginTransactionAsync());
+        cluster.Transactions.NextFault = null;
+        await producer.BeginTransactionAsync();
+        await producer.ProduceAsync("t", Record);
+        await producer.CommitTransactionAsync();
+
+        Assert.True(refused is { ErrorCode: ErrorCode.TransactionalIdAuthorizationFailed, IsFatal: false });
+        Assert.Equal([true], cluster.Transactions.Commits);
+    }
+
     [Theory]
     [InlineData(2)]
     [InlineData(0)]

@@ -191,6 +191,20 @@ public sealed class TableWorkerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_table_goes_on_at_its_offset_when_no_broker_knows_its_epoch()
+    {
+        await ProduceAsync(3);
+        var source = await SourceAsync();
+        await _lake.OpenAsync(source: source with { Offsets = [1, 0], LeaderEpochs = [99, -1] });
+
+        Start("a");
+
+        var after = await ReportAsync(report => report is { Rows: 2, State: TableState.Running });
+        Assert.Empty(after.Gaps);
+        Assert.Equal([(0, 1L), (0, 2L)], await _lake.PlacesAsync());
+    }
+
+    [Fact]
     public async Task A_commit_in_the_middle_of_a_fetch_has_the_epoch_of_its_last_record()
     {
         // Rejected records of many days make enough files for an early commit.
