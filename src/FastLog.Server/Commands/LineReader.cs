@@ -87,8 +87,8 @@ internal sealed class LineReader(Stream input, int lineBytesMax, bool isRaw = fa
         if (firstLine.Contains((byte)'\r'))
         {
             throw new InvalidDataException(
-                "the lines of the input end in CR alone; convert them first (tr '\\r' '\\n'), or store the input as "
-                + "one record with --raw");
+                "line 1 has no line feed, because the lines of the input end in CR alone; convert them first "
+                + "(tr '\\r' '\\n'), or store the input as one record with --raw");
         }
     }
 
