@@ -4,7 +4,7 @@ using FastLog.Protocol.Messages;
 
 namespace FastLog.Broker.Groups;
 
-/// <summary>LeaveGroup: members leave a classic group at once, instead of when their sessions end.</summary>
+/// <summary>LeaveGroup: members leave or are removed at once, instead of when their sessions end.</summary>
 internal sealed class LeaveGroupHandler(GroupCoordinator groups)
     : GroupRequestHandler<LeaveGroupRequest, LeaveGroupResponse>(groups)
 {

@@ -28,10 +28,15 @@ public sealed partial class ClassicGroup
     /// </summary>
     public override bool IsEmpty => State == ClassicGroupState.Empty;
 
-    /// <summary>Whether its members can become members of a consumer group: the coordinator can read all they said.</summary>
-    public bool IsConvertible =>
-        _protocolType == ConsumerProtocolType
-        && _members.Values.All(member => ConsumerSubscriptions.AreReadable(member, ProtocolName));
+    /// <summary>Whether its members can become members of a consumer group, and lose nothing by that.</summary>
+    public bool IsConvertible => WhyNotConvertible is null;
+
+    /// <summary>What keeps its members from becoming members of a consumer group; null for nothing.</summary>
+    internal string? WhyNotConvertible => _protocolType != ConsumerProtocolType
+        ? $"its protocol type is '{ProtocolType}', not '{ConsumerProtocolType}'"
+        : _members.Values
+            .Select(member => ConsumerSubscriptions.WhyNotAssignable(member, ProtocolName))
+            .FirstOrDefault(reason => reason is not null);
 
     /// <inheritdoc/>
     public override ErrorCode CheckOffsetCommit(Turn turn, in OffsetCommitter who)

@@ -75,6 +75,16 @@ public sealed partial class ClassicProtocol
         ArgumentNullException.ThrowIfNull(turn);
         ArgumentNullException.ThrowIfNull(group);
         ArgumentNullException.ThrowIfNull(members);
+        Resume(turn, group, members);
+        if (group.Members.Count > 0)
+        {
+            PrepareRebalance(turn, group);
+        }
+    }
+
+    /// <summary>Like <see cref="OnDowngraded"/>, for members that go on in their generation.</summary>
+    internal static void Resume(Turn turn, ClassicGroup group, IReadOnlyList<ClassicMemberData> members)
+    {
         foreach (var data in members)
         {
             if (group.FindMember(data.Id) is { } member)
@@ -82,11 +92,6 @@ public sealed partial class ClassicProtocol
                 group.Update(member, data.Protocols, data.RebalanceTimeoutMs, data.SessionTimeoutMs);
                 RestartSession(turn, member);
             }
-        }
-
-        if (group.Members.Count > 0)
-        {
-            PrepareRebalance(turn, group);
         }
     }
 

@@ -25,10 +25,22 @@ internal static class ConsumerSubscriptions
         return topics;
     }
 
-    /// <summary>Whether the coordinator can take over assigning: it understands subscription and assignment.</summary>
-    public static bool AreReadable(ClassicMember member, string? protocolName) =>
-        TryRead(new ConsumerProtocolSubscription(), member.SubscriptionFor(protocolName), versionMax: 3)
-        && (member.Assignment.IsEmpty || TryRead(new ConsumerProtocolAssignment(), member.Assignment, versionMax: 3));
+    /// <summary>Why the coordinator cannot assign for this member; null if it can.</summary>
+    public static string? WhyNotAssignable(ClassicMember member, string? protocolName)
+    {
+        var assignment = new ConsumerProtocolAssignment();
+        if (!TryRead(new ConsumerProtocolSubscription(), member.SubscriptionFor(protocolName), versionMax: 3)
+            || !(member.Assignment.IsEmpty || TryRead(assignment, member.Assignment, versionMax: 3)))
+        {
+            return $"the subscription or assignment of its member {member.Id} is malformed";
+        }
+
+        // User data in a subscription is no obstacle: the sticky assignors put only their last assignment there.
+        return assignment.UserData is { IsEmpty: false }
+            ? $"its custom assignor '{protocolName}' sends user data with the assignments, which would be lost. "
+                + "Stop all members first, or switch them to an assignor without user data, such as 'range'"
+            : null;
+    }
 
     private static bool TryRead(IMessage message, ReadOnlyMemory<byte> bytes, short versionMax)
     {

@@ -113,7 +113,7 @@ public sealed partial class ConsumerProtocol
             }
         }
 
-        if (TryDowngrade(turn, group, draft.State))
+        if (TryDowngrade(turn, group, draft.State, mustRebalance: true) is not null)
         {
             return;
         }

@@ -73,20 +73,33 @@ public sealed partial class ConsumerProtocol
             TakeOver(draft, known, memberId);
         }
 
-        UpdateMember(
-            turn, draft, memberId, MetadataOf(origin, request, subscription!), group.MayMatchRegexes(turn));
+        var metadata = MetadataOf(origin, request, subscription!, known?.Metadata);
+        UpdateMember(turn, draft, memberId, metadata, group.MayMatchRegexes(turn));
         var joined = draft.State.Find(memberId)!;
         var step = Reconcile(
             turn, draft.State, joined, group, ref draft!, EmbeddedProtocol.OwnedOf(subscription!, turn.Topics), Standing.Returning);
-        draft.Commit(turn);
-        AwaitSync(turn, group.Id, memberId, request);
-        turn.Answer(reply, new JoinGroupResponse
+        var response = new JoinGroupResponse
         {
             MemberId = memberId,
             GenerationId = step.Member.Epoch,
             ProtocolType = ClassicGroup.ConsumerProtocolType,
             ProtocolName = request.Protocols[0].Name,
-        });
+        };
+
+        // A static member may replace the last one of the consumer protocol. Its restart causes no rebalance, unless
+        // the subscriptions have changed or partitions were still on their way between members.
+        var isSettled = draft.State.GroupEpoch == group.GroupEpoch && draft.State.IsReconciled;
+        if (known is { IsClassic: false } && TryDowngrade(turn, group, draft.State, !isSettled) is { } protocolName)
+        {
+            (response.GenerationId, response.ProtocolName) = (group.GroupEpoch, protocolName);
+        }
+        else
+        {
+            draft.Commit(turn);
+            AwaitSync(turn, group.Id, memberId, request);
+        }
+
+        turn.Answer(reply, response);
         return ErrorCode.None;
     }
 
@@ -157,11 +170,19 @@ public sealed partial class ConsumerProtocol
             : ErrorCode.None;
     }
 
+    /// <summary>
+    /// JoinGroup cannot name a server assignor, nor an old subscription a rack. The member keeps those that it had, so
+    /// that a group's assignor does not change while its static members are rolled back.
+    /// </summary>
     private static MemberMetadata MetadataOf(
-        RequestOrigin origin, JoinGroupRequest request, ConsumerProtocolSubscription subscription) => new()
+        RequestOrigin origin,
+        JoinGroupRequest request,
+        ConsumerProtocolSubscription subscription,
+        MemberMetadata? before) => new()
         {
             InstanceId = request.GroupInstanceId,
-            RackId = subscription.RackId,
+            RackId = string.IsNullOrEmpty(subscription.RackId) ? before?.RackId : subscription.RackId,
+            ServerAssignor = before?.ServerAssignor,
             ClientId = origin.ClientId,
             ClientHost = origin.ClientHost,
             TopicNames = MemberMetadata.Sort(subscription.Topics),

@@ -65,7 +65,10 @@ public sealed partial class ConsumerProtocol
         turn.Answer(reply, new HeartbeatResponse { ErrorCode = error });
     }
 
-    /// <summary>LeaveGroup, of one member before version 3: UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID for each.</summary>
+    /// <summary>
+    /// LeaveGroup, of one member before version 3: UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID for each. Admin clients remove
+    /// members of either protocol with it.
+    /// </summary>
     /// <param name="turn">The turn.</param>
     /// <param name="origin">Who asks.</param>
     /// <param name="request">The request.</param>
@@ -152,7 +155,8 @@ public sealed partial class ConsumerProtocol
             return ErrorCode.FencedInstanceId;
         }
 
-        return member.IsClassic && leaving.Add(member.Id) ? ErrorCode.None : ErrorCode.UnknownMemberId;
+        leaving.Add(member.Id);
+        return ErrorCode.None;
     }
 
     private ErrorCode FindClassicMember(

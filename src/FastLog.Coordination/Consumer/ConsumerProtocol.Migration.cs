@@ -17,10 +17,11 @@ public sealed partial class ConsumerProtocol
             return Refusal.NotConsumerGroup(other.Id);
         }
 
-        if (!classic.IsEmpty && !(Context.Options.MayUpgrade && classic.IsConvertible
-            && classic.Members.Count <= Context.Options.ConsumerMembersMax))
+        if (!classic.IsEmpty && WhyNoUpgrade(classic) is { } reason)
         {
-            return Refusal.NotConsumerGroup(other.Id);
+            return new Refusal(
+                ErrorCode.GroupIdNotFound,
+                $"The classic group {classic.Id} cannot become a consumer group while it has members: {reason}.");
         }
 
         draft = new GroupDraft(new GroupState(classic.Id));
@@ -36,6 +37,12 @@ public sealed partial class ConsumerProtocol
 
         return null;
     }
+
+    private string? WhyNoUpgrade(ClassicGroup classic) =>
+        !Context.Options.MayUpgrade ? "group.consumer.migration.policy allows no upgrade"
+        : classic.Members.Count > Context.Options.ConsumerMembersMax
+            ? $"it has more than {Context.Options.ConsumerMembersMax} (group.consumer.max.size)"
+        : classic.WhyNotConvertible;
 
     /// <summary>
     /// Writes a classic group's members as members of the consumer group: the generation becomes their epoch, and they
@@ -101,37 +108,48 @@ public sealed partial class ConsumerProtocol
     }
 
     /// <summary>
-    /// Makes a consumer group a classic group if all members that are left follow the classic protocol. They have to
-    /// rejoin, since the generation is new to them.
+    /// Makes a consumer group a classic group if all members that are left follow the classic protocol. Its epoch
+    /// becomes the generation.
     /// </summary>
     /// <param name="turn">The turn.</param>
     /// <param name="group">The group as it is.</param>
-    /// <param name="rest">The group without those who leave.</param>
-    private bool TryDowngrade(Turn turn, ConsumerGroup group, GroupState rest)
+    /// <param name="rest">The group without those who leave or are replaced.</param>
+    /// <param name="mustRebalance">Whether the members have to rejoin; else they keep what they hold.</param>
+    /// <returns>The protocol of the classic group; null if the group stays a consumer group.</returns>
+    private string? TryDowngrade(Turn turn, ConsumerGroup group, GroupState rest, bool mustRebalance)
     {
         var options = Context.Options;
         if (rest.Members.Count == 0 || rest.ClassicCount < rest.Members.Count
             || !options.MayDowngrade || !options.IsClassicEnabled || rest.Members.Count > options.ClassicMembersMax)
         {
-            return false;
+            return null;
         }
 
         var members = rest.Members.Values.Select(member => ClassicDataOf(member, turn.Topics)).ToList();
-        if (ClassicMemberProtocol.Vote([.. members.Select(static member => member.Protocols)]) is null)
+        if (ClassicMemberProtocol.Vote([.. members.Select(static member => member.Protocols)]) is not { } protocolName)
         {
-            return false;
+            return null;
         }
 
         group.WriteTombstones(turn);
         turn.Write(ClassicProtocol.DowngradeRecord(group.Id, group.GroupEpoch, turn.WallMs, members));
         turn.OnAppended(appended =>
         {
-            if (Context.Groups.Find(group.Id) is ClassicGroup classic)
+            if (Context.Groups.Find(group.Id) is not ClassicGroup classic)
+            {
+                return;
+            }
+
+            if (mustRebalance)
             {
                 _classic.OnDowngraded(appended, classic, members);
             }
+            else
+            {
+                ClassicProtocol.Resume(appended, classic, members);
+            }
         });
-        return true;
+        return protocolName;
     }
 
     private static ClassicMemberData ClassicDataOf(ConsumerMember member, IGroupTopics topics)

@@ -118,30 +118,13 @@ internal sealed partial class GroupState
         return false;
     }
 
+    /// <summary>Whether every member has its part of the target assignment, and nothing else.</summary>
+    public bool IsReconciled => _members.Values.All(member => member.IsReconciledTo(AssignmentEpoch));
+
     /// <summary>The state as the describing APIs name it.</summary>
-    public string Name
-    {
-        get
-        {
-            if (_members.Count == 0)
-            {
-                return "Empty";
-            }
-
-            if (GroupEpoch > AssignmentEpoch)
-            {
-                return "Assigning";
-            }
-
-            foreach (var member in _members.Values)
-            {
-                if (!member.IsReconciledTo(AssignmentEpoch))
-                {
-                    return "Reconciling";
-                }
-            }
-
-            return "Stable";
-        }
-    }
+    public string Name =>
+        _members.Count == 0 ? "Empty"
+        : GroupEpoch > AssignmentEpoch ? "Assigning"
+        : IsReconciled ? "Stable"
+        : "Reconciling";
 }

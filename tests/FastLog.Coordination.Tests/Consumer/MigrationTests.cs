@@ -154,7 +154,10 @@ public sealed class MigrationTests
         FormClassicGroup(runner);
         var refused = runner.Beat(Joining("m2", "a"));
         Assert.Equal(ErrorCode.GroupIdNotFound, refused.ErrorCode);
-        Assert.Equal("Group g is not a consumer group.", refused.ErrorMessage);
+        Assert.Equal(
+            "The classic group g cannot become a consumer group while it has members: "
+            + "group.consumer.migration.policy allows no upgrade.",
+            refused.ErrorMessage);
         Assert.IsType<ClassicGroup>(runner.Groups.Find("g"));
     }
 
