@@ -84,6 +84,7 @@ public sealed partial class SharePartition
     /// <summary>Archives what retention has removed. Members may still acknowledge what they hold of it.</summary>
     public void SkipTo(long logStartOffset)
     {
+        _logStartOffset = logStartOffset;
         if (StartOffset < logStartOffset)
         {
             _delayedUntilMs = null;

@@ -16,6 +16,7 @@ public sealed partial class SharePartition
     private readonly int _leaderEpoch;
     private DeliveryRules _rules;
     private ShareCounts _counts;
+    private long _logStartOffset;
 
     /// <summary>Goes on from a stored state. Back-offs start anew, since their times are not stored.</summary>
     public SharePartition(ShareState stored, DeliveryRules rules, long nowMs)
@@ -72,8 +73,11 @@ public sealed partial class SharePartition
     /// <summary>Other rules hold from now on. Locks and back-offs that have begun keep their ends.</summary>
     public void Follow(DeliveryRules rules) => (_rules, _delayedUntilMs) = (rules, null);
 
-    /// <summary>Takes all of a member's acknowledgements or none.</summary>
-    /// <returns>INVALID_RECORD_STATE when the member does not hold one of the records.</returns>
+    /// <summary>
+    /// Takes all of a member's acknowledgements or none. Late ones for records below the start offset or the log's
+    /// start are skipped: nobody gets these records again, and a refusal would have the member's other work repeated.
+    /// </summary>
+    /// <returns>INVALID_RECORD_STATE when the member does not hold one of the other records.</returns>
     public ErrorCode Acknowledge(string memberId, IReadOnlyList<Acknowledgement> acknowledgements, long nowMs)
     {
         Expire(nowMs);
@@ -183,7 +187,7 @@ public sealed partial class SharePartition
 
     private bool Holds(string memberId, Acknowledgement said)
     {
-        var next = said.FirstOffset;
+        var next = Math.Max(said.FirstOffset, Math.Max(StartOffset, _logStartOffset));
         foreach (var run in _unfinished.From(next))
         {
             if (next > said.LastOffset || run.First > next || run.MemberId != memberId)

@@ -59,6 +59,17 @@ internal sealed class DeliveryCheck(MemoryShareLog log, DeliveryRules rules, Man
         return type == AcknowledgeType.Renew ? () => { } : () => _confirmed.Add((leader, offset, type, held.Count));
     }
 
+    /// <summary>
+    /// A leader took an acknowledgement for a record below its start offset. The record must be finished, and once the
+    /// worker is answered it must never come back.
+    /// </summary>
+    /// <returns>To be called when the worker is answered.</returns>
+    public Action OnSaidLate(int leader, long offset)
+    {
+        Unless(_accepted.Contains(offset) || _givenUp.Contains(offset), () => $"{offset} is lost");
+        return () => _confirmed.Add((leader, offset, AcknowledgeType.Accept, 0));
+    }
+
     public void OnDisconnected(string member)
     {
         foreach (var held in _last.Values.Where(held => held.Member == member))

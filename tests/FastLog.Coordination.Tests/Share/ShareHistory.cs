@@ -201,9 +201,14 @@ internal sealed class ShareHistory
             }
 
             var type = _world.Happens(0.5) ? (AcknowledgeType)Random.Next(2, 5) : AcknowledgeType.Accept;
+            leader.State.Expire(NowMs);
+            var isLate = offset < leader.State.StartOffset;
             var error = leader.State.Acknowledge(worker, [new(offset, offset, type)], NowMs);
             _world.Note($"{worker} says {type} of {offset} to leader {leader.Epoch}: {error}");
-            var answer = _check.OnSaid(leader.Epoch, worker, offset, type, error == ErrorCode.None);
+            SimulationFailure.Unless(!isLate || error == ErrorCode.None, () => $"a late {type} is refused");
+            var answer = isLate
+                ? _check.OnSaidLate(leader.Epoch, offset)
+                : _check.OnSaid(leader.Epoch, worker, offset, type, error == ErrorCode.None);
             if (error == ErrorCode.None)
             {
                 leader.Answers.Add(answer);

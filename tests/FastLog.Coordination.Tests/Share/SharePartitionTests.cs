@@ -40,7 +40,42 @@ public sealed class SharePartitionTests
         Assert.False(_partition.HasChanges);
         Assert.Equal(ErrorCode.None, Say("a", 0, long.MaxValue - 1, Gap));
         Assert.Equal((2, 2), (_partition.StartOffset, _partition.AcquiredCount));
-        Assert.Equal(ErrorCode.InvalidRecordState, Say("a", 0, 0, Accept));
+        Assert.Equal(ErrorCode.InvalidRecordState, Say("a", 0, 2, Accept));
+    }
+
+    [Theory]
+    [InlineData(Accept)]
+    [InlineData(Release)]
+    [InlineData(Reject)]
+    [InlineData(Renew)]
+    public void A_late_acknowledgement_below_the_start_offset_is_skipped_and_the_others_count(AcknowledgeType late)
+    {
+        Acquire("slow", 2);
+        Assert.Equal("0-1#2", Acquire("other", 2, atMs: 100));
+        Assert.Equal("2-4#1", Acquire("slow", 3, atMs: 100));
+        Assert.Equal(ErrorCode.InvalidRecordState, Say("slow", 0, 1, late, atMs: 100));
+        Say("other", 0, 1, Accept, atMs: 100);
+
+        Assert.Equal(ErrorCode.None, _partition.Acknowledge("slow", [new(0, 0, late), new(1, 3, Accept)], 100));
+
+        Assert.Equal((4, 1), (_partition.StartOffset, _partition.AcquiredCount));
+        Assert.Equal((4, 0), (_partition.Counts.Accepted, _partition.Counts.Archived));
+        Assert.Equal("5-9#1", Acquire("other", atMs: 100));
+    }
+
+    [Fact]
+    public void A_late_acknowledgement_of_deleted_records_is_skipped_while_another_member_holds_older_ones()
+    {
+        Acquire("other", 1);
+        Acquire("slow", 2);
+        Say("other", 0, 0, Renew, atMs: 99);
+        _partition.Expire(100);
+        _partition.SkipTo(3);
+        Assert.Equal("3-4#1", Acquire("slow", 2, atMs: 100));
+
+        Assert.Equal(ErrorCode.None, Say("slow", 0, 4, Accept, atMs: 100));
+
+        Assert.Equal((0, 1, 2), (_partition.StartOffset, _partition.AcquiredCount, _partition.Counts.Accepted));
     }
 
     [Fact]

@@ -40,23 +40,31 @@ internal sealed class QueueHistory
         var steps = _steps.OrderBy(step => step.At).ToLookup(step => step.Job);
         return
             from job in Enumerable.Range(0, jobsCount)
-            let finding = OfOutcome([.. steps[job]], deadLetters.GetValueOrDefault(job))
+            let finding = OfOutcome([.. steps[job]], deadLetters.GetValueOrDefault(job), didLocksHold)
                 ?? (didLocksHold ? OfLocks(steps[job]) : null)
             where finding is not null
             select $"{finding}: job {job}, "
                 + string.Join(", ", steps[job].Select(step => $"{step.Worker} {step.What} {step.DeliveryCount}"));
     }
 
-    private static string? OfOutcome(List<Step> steps, int deadLetterTries)
+    private static string? OfOutcome(List<Step> steps, int deadLetterTries, bool didLocksHold)
     {
         var isAccepted = steps.Exists(step => step.What == nameof(AcknowledgeType.Accept));
         var isRejected = steps.Exists(step => step.What == nameof(AcknowledgeType.Reject));
         return !isAccepted && deadLetterTries == 0 ? "lost"
             : deadLetterTries is > 0 and < DeliveryCountLimit && !isRejected ? "given up early"
             : steps.Exists(step => step.DeliveryCount > DeliveryCountLimit) ? "tried too often"
-            : steps.Count(step => step.IsFinal) > 1 ? "finished twice"
+            : steps.Count(step => step.IsFinal && (didLocksHold || !IsLate(step, steps))) > 1 ? "finished twice"
             : null;
     }
+
+    /// <summary>
+    /// Whether a confirmation is that of a worker whose lock had ended: another one had taken the job again before.
+    /// Like Kafka, the broker confirms such an acknowledgement if the other worker has finished the job meanwhile.
+    /// </summary>
+    private static bool IsLate(Step confirmed, List<Step> steps) => steps.Exists(step =>
+        step.What == Taken && step.Worker != confirmed.Worker && step.At < confirmed.At
+        && step.DeliveryCount > confirmed.DeliveryCount);
 
     private string? OfLocks(IEnumerable<Step> steps)
     {

@@ -14,7 +14,17 @@ public sealed class QueueHistoryTests
     [InlineData("held by two", 0, "a 1 Taken", "b 2 Taken", "a killed", "b 2 Accept")]
     [InlineData("try not counted", 0, "a 1 Taken", "a killed", "b 1 Taken", "b 1 Accept")]
     [InlineData("delivered after its end", 0, "a 1 Taken", "a 1 Accept", "a 1 Confirmed", "a killed", "b 2 Taken")]
-    public void A_history_is_judged(string? expected, int deadLetterTries, params string[] steps)
+    public void A_history_is_judged(string? expected, int deadLetterTries, params string[] steps) =>
+        Assert.Equal(expected, Judge(steps, deadLetterTries, didLocksHold: true));
+
+    [Theory]
+    [InlineData(null, "a 1 Taken", "b 2 Taken", "b 2 Accept", "b 2 Confirmed", "a 1 Accept", "a 1 Confirmed")]
+    [InlineData("finished twice", "a 1 Accept", "a 1 Confirmed", "b 2 Taken", "b 2 Accept", "b 2 Confirmed")]
+    [InlineData("finished twice", "a 1 Accept", "b 1 Taken", "a 1 Confirmed", "b 1 Accept", "b 1 Confirmed")]
+    public void Only_a_worker_whose_lock_has_ended_may_be_confirmed_too(string? expected, params string[] steps) =>
+        Assert.Equal(expected, Judge(steps, deadLetterTries: 0, didLocksHold: false));
+
+    private static string? Judge(string[] steps, int deadLetterTries, bool didLocksHold)
     {
         var history = new QueueHistory();
         foreach (var (at, step) in steps.Index())
@@ -29,8 +39,7 @@ public sealed class QueueHistoryTests
             }
         }
 
-        var findings = history.Findings(1, new Dictionary<int, int> { [0] = deadLetterTries }, didLocksHold: true);
-
-        Assert.Equal(expected, findings.SingleOrDefault()?.Split(':')[0]);
+        var findings = history.Findings(1, new Dictionary<int, int> { [0] = deadLetterTries }, didLocksHold);
+        return findings.SingleOrDefault()?.Split(':')[0];
     }
 }
