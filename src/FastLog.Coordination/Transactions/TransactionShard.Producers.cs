@@ -33,7 +33,7 @@ public sealed partial class TransactionShard
         {
             // The producer asks again, and gets an epoch of its own once the transaction of the one before it has
             // ended.
-            Fence(turn, known, isFollowed: request.ProducerId < 0);
+            Fence(turn, known, isFollowed: !IsCurrent(known.Transaction, request));
             turn.Answer(reply, ShardAnswer.Failed<InitProducerIdResponse>(ErrorCode.ConcurrentTransactions));
             return true;
         }
@@ -63,9 +63,10 @@ public sealed partial class TransactionShard
 
         if (request.ProducerId >= 0
             && transaction.State == TransactionState.Ongoing
-            && !IsCurrent(transaction, request))
+            && (request.ProducerId != transaction.ProducerId || request.ProducerEpoch < transaction.ProducerEpoch))
         {
-            // Late, or of a producer that was followed by the one whose transaction this is.
+            // Late, or of a producer that was followed by the one whose transaction this is. One with a later epoch is
+            // neither: it shows that this coordinator was replaced, or that its log has lost records.
             return ErrorCode.ProducerFenced;
         }
 

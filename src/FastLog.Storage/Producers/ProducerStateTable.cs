@@ -53,7 +53,11 @@ internal sealed partial class ProducerStateTable
         }
         if (header.ProducerEpoch < producer.Epoch)
             return SequenceCheck.InvalidEpoch;
-        if (!sameEpoch && header.BaseSequence != 0)
+
+        // An epoch begins with sequence 0, also where a marker came first and is all that the log knows of it.
+        bool isFirst = !sameEpoch
+            || (batches.Count == 0 && producer.TransactionFirstOffset == ProducerState.NoTransaction);
+        if (isFirst && header.BaseSequence != 0)
             return SequenceCheck.OutOfOrder;
         if (sameEpoch && batches.Count > 0 && header.BaseSequence != Following(batches.Newest.LastSequence))
             return SequenceCheck.OutOfOrder;

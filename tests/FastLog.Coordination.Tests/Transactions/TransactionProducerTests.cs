@@ -57,6 +57,19 @@ public sealed class TransactionProducerTests : IDisposable
     }
 
     [Fact]
+    public void A_producer_that_is_an_epoch_ahead_aborts_the_open_transaction_and_fences_its_producer()
+    {
+        var id = _stand.Init().ProducerId;
+        _stand.Add(id, 0, 0);
+
+        Assert.Equal(ErrorCode.ConcurrentTransactions, _stand.Init(id, 1).ErrorCode);
+        _stand.Complete();
+
+        Assert.Equal(ErrorCode.ProducerFenced, _stand.Init(id, 0).ErrorCode);
+        Assert.Equal((short)2, _stand.Init(id, 1).ProducerEpoch);
+    }
+
+    [Fact]
     public void A_producer_that_missed_the_answer_gets_the_same_epoch_again()
     {
         var first = _stand.Init();

@@ -101,23 +101,23 @@ public sealed class TransactionTableTests
         """);
 
     /// <summary>
-    /// * Kafka lets a producer of any epoch abort the open transaction, and gives the epoch of the coordinator's abort
-    /// to the producer of before, even to one that another has followed.
+    /// * Kafka lets a producer of an old epoch abort the open transaction, and gives the epoch of the coordinator's
+    /// abort to the producer of before, even to one that another has followed.
     /// </summary>
     [Fact]
     public void InitProducerId_of_a_producer_that_goes_on() => Check(Init, """
-        state                   | 3          4           5                   6          other
-        Unknown                 | ok0>Empty0 ok0>Empty0  ok0>Empty0          ok0>Empty0 ok0>Empty0
-        Empty                   | fenced     fenced      ok6>Empty6          fenced     fenced
-        Renewed                 | fenced     ok5         ok6>Empty6          fenced     fenced
-        Ongoing                 | fenced*    fenced*     later>PrepareAbort6 fenced*    fenced
-        Committing1 Committing2 | later      later       later               later      later
-        Aborting1 Aborting2     | later      later       later               later      later
-        Expiring Fencing        | later      later       later               later      later
-        Committed1 Aborted1     | fenced     fenced      ok6>Empty6          fenced     fenced
-        Committed2 Aborted2     | fenced     ok5         ok6>Empty6          fenced     fenced
-        Expired                 | fenced     ok6>Empty6* ok6>Empty6          fenced     fenced
-        Fenced                  | fenced     fenced*     ok6>Empty6          fenced     fenced
+        state                   | 3          4           5                   6                   other
+        Unknown                 | ok0>Empty0 ok0>Empty0  ok0>Empty0          ok0>Empty0          ok0>Empty0
+        Empty                   | fenced     fenced      ok6>Empty6          fenced              fenced
+        Renewed                 | fenced     ok5         ok6>Empty6          fenced              fenced
+        Ongoing                 | fenced*    fenced*     later>PrepareAbort6 later>PrepareAbort6 fenced
+        Committing1 Committing2 | later      later       later               later               later
+        Aborting1 Aborting2     | later      later       later               later               later
+        Expiring Fencing        | later      later       later               later               later
+        Committed1 Aborted1     | fenced     fenced      ok6>Empty6          fenced              fenced
+        Committed2 Aborted2     | fenced     ok5         ok6>Empty6          fenced              fenced
+        Expired                 | fenced     ok6>Empty6* ok6>Empty6          fenced              fenced
+        Fenced                  | fenced     fenced*     ok6>Empty6          fenced              fenced
         """);
 
     [Fact]

@@ -52,6 +52,24 @@ public sealed class ProducerStateTests
     }
 
     [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    [InlineData(true, true)]
+    public async Task An_epoch_that_began_with_a_marker_goes_on_with_sequence_zero(bool hasWritten, bool isRestarted)
+    {
+        LogStand stand = new();
+        if (hasWritten)
+            stand.MustAppend(Batch(0, 2, isTransactional: true));
+        stand.MustAppend(TestBatches.MakeMarker(Producer, 1, committed: false, coordinatorEpoch: 1), AppendOrigin.Coordinator);
+        if (isRestarted)
+            await stand.RestartCleanly();
+
+        Assert.Equal(AppendError.InvalidProducerEpoch, stand.Append(Batch(2, isTransactional: true)).Error);
+        Assert.Equal(AppendError.OutOfOrderSequenceNumber, stand.Append(Batch(2, epoch: 1, isTransactional: true)).Error);
+        stand.MustAppend(Batch(0, epoch: 1, isTransactional: true));
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Producers_are_known_after_a_reopen(bool isClean)
