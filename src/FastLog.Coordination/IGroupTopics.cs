@@ -33,7 +33,7 @@ public interface IGroupTopics
 /// <param name="Id">Its id.</param>
 /// <param name="Name">Its name.</param>
 /// <param name="PartitionsCount">How many partitions it has.</param>
-/// <param name="IsInternal">Whether it belongs to a coordinator; patterns do not match it.</param>
+/// <param name="IsInternal">Whether it belongs to a coordinator.</param>
 public readonly record struct GroupTopic(Guid Id, string Name, int PartitionsCount, bool IsInternal)
 {
     /// <summary>No offset in it counts as older than this. Those of a mirror's copy are as old as its switch.</summary>

@@ -28,6 +28,8 @@ internal sealed class ListGroupsHandler(CoordinatorHost coordinators)
         var listings = await coordinators.Groups.Shards
             .AskAllAsync((shard, turn, reply) => shard.ListGroups(turn, reply), ShardAnswer.Failed<GroupListing>)
             .ConfigureAwait(false);
+        // Kafka trims the states, but not the types.
+        MessageList<string> states = [.. request.StatesFilter.Select(state => state.Trim())];
         foreach (var listing in listings)
         {
             // A shard that has just moved has its groups elsewhere; one that loads makes the list incomplete.
@@ -46,7 +48,7 @@ internal sealed class ListGroupsHandler(CoordinatorHost coordinators)
             foreach (var group in listing.Groups)
             {
                 var type = group.Type.ToString().ToLowerInvariant();
-                if (IsWanted(request.StatesFilter, group.State) && IsWanted(request.TypesFilter, type)
+                if (IsWanted(states, group.State) && IsWanted(request.TypesFilter, type)
                     && context.MaySee(AclResourceType.Group, group.Id))
                 {
                     var entry = response.Groups.Add();

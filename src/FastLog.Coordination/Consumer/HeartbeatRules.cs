@@ -11,15 +11,15 @@ internal static class HeartbeatRules
 
     public static Refusal? Check(ConsumerGroupHeartbeatRequest request, short version, AssignorChoice assignors)
     {
-        if (request.MemberId.Length == 0
+        if (IsBlank(request.MemberId)
             && (version >= ClientMakesMemberIdVersion || request.MemberEpoch is > 0 or ConsumerMember.LeavingEpoch))
         {
             return Invalid("MemberId can't be empty.");
         }
 
-        var empty = request.GroupId.Length == 0 ? "GroupId"
-            : request.InstanceId is "" ? "InstanceId"
-            : request.RackId is "" ? "RackId"
+        var empty = IsBlank(request.GroupId) ? "GroupId"
+            : IsBlank(request.InstanceId) ? "InstanceId"
+            : IsBlank(request.RackId) ? "RackId"
             : null;
         if (empty is not null)
         {
@@ -28,6 +28,12 @@ internal static class HeartbeatRules
 
         return CheckEpoch(request) ?? CheckAssignor(request, assignors);
     }
+
+    /// <summary>
+    /// Whether an id is given, and has nothing but spaces and ASCII control characters, which Java trims. No kind of
+    /// heartbeat may have such an id.
+    /// </summary>
+    public static bool IsBlank(string? id) => id is not null && !id.AsSpan().ContainsAnyExceptInRange('\0', ' ');
 
     /// <summary>Whether the request tells all there is to tell, as clients do that lost an answer; it gets it all told.</summary>
     public static bool IsFull(ConsumerGroupHeartbeatRequest request) =>

@@ -68,7 +68,7 @@ internal static class SubscriptionResolver
         return hasChanged;
     }
 
-    /// <summary>The topics that an expression matches.</summary>
+    /// <summary>The topics that an expression matches; as in Kafka, internal ones too.</summary>
     /// <param name="regex">An expression that was accepted.</param>
     /// <param name="turn">The turn.</param>
     /// <param name="mayDescribe">Which topics it may match; null for all.</param>
@@ -88,17 +88,14 @@ internal static class SubscriptionResolver
         var topics = new HashSet<string>(StringComparer.Ordinal);
         foreach (var topic in turn.Topics.All)
         {
-            if (!topic.IsInternal)
+            if (!pattern.TryMatch(topic.Name, ref stepsLeft, out var isMatch))
             {
-                if (!pattern.TryMatch(topic.Name, ref stepsLeft, out var isMatch))
-                {
-                    return null;
-                }
+                return null;
+            }
 
-                if (isMatch && mayDescribe?.Invoke(topic.Name) != false)
-                {
-                    topics.Add(topic.Name);
-                }
+            if (isMatch && mayDescribe?.Invoke(topic.Name) != false)
+            {
+                topics.Add(topic.Name);
             }
         }
 

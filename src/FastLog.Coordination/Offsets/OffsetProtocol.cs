@@ -1,4 +1,3 @@
-using System.Text;
 using FastLog.Coordination.Runtime;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -83,12 +82,13 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
         ArgumentNullException.ThrowIfNull(turn);
         ArgumentNullException.ThrowIfNull(request);
         var response = new OffsetFetchResponse.OffsetFetchResponseGroup { GroupId = request.GroupId };
-        // It is no error to ask for a group that does not exist: the answer is that it has no offsets.
-        response.ErrorCode = context.Groups.Find(request.GroupId) is { } group
-            ? group.CheckOffsetFetch(request.MemberId, request.MemberEpoch)
-            : ErrorCode.None;
-        var found = offsets.Find(request.GroupId);
-        if (response.ErrorCode == ErrorCode.None && found is not null && MustWaitForTopics(turn, found))
+        var error = context.Groups.Find(request.GroupId)?.CheckOffsetFetch(request.MemberId, request.MemberEpoch)
+            ?? ErrorCode.None;
+
+        // It is no error to ask for a group that does not exist, or for a share group: they have no offsets.
+        var found = error == ErrorCode.None ? offsets.Find(request.GroupId) : null;
+        response.ErrorCode = error == ErrorCode.GroupIdNotFound ? ErrorCode.None : error;
+        if (found is not null && MustWaitForTopics(turn, found))
         {
             response.ErrorCode = ErrorCode.CoordinatorLoadInProgress;
         }
@@ -144,15 +144,14 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
         {
             var topicEntry = response.Topics.Add();
             topicEntry.Name = topic.Name;
-            var error = turn.Topics.Find(topic.Name) is null ? ErrorCode.UnknownTopicOrPartition
-                : group!.IsSubscribedTo(topic.Name) ? ErrorCode.GroupSubscribedToTopic
-                : ErrorCode.None;
+            var known = turn.Topics.Find(topic.Name);
+            var error = group!.IsSubscribedTo(topic.Name) ? ErrorCode.GroupSubscribedToTopic : ErrorCode.None;
             foreach (var partition in topic.Partitions)
             {
                 var entry = topicEntry.Partitions.Add();
                 entry.PartitionIndex = partition.PartitionIndex;
-                entry.ErrorCode = error;
-                if (error == ErrorCode.None
+                entry.ErrorCode = Exists(known, partition.PartitionIndex) ? error : ErrorCode.UnknownTopicOrPartition;
+                if (entry.ErrorCode == ErrorCode.None
                     && (offsets.Find(request.GroupId, topic.Name, partition.PartitionIndex) is not null
                         || undecided.Contains(request.GroupId, topic.Name, partition.PartitionIndex)))
                 {
@@ -189,12 +188,13 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
             : ErrorCode.IllegalGeneration;
     }
 
+    private static bool Exists(GroupTopic? topic, int index) => index >= 0 && index < topic?.PartitionsCount;
+
+    // Kafka counts the characters of the metadata, although its key speaks of bytes.
     private ErrorCode CheckPartition(GroupTopic? topic, int index, string? metadata) =>
-        topic is not { } known || (uint)index >= (uint)known.PartitionsCount
-            ? ErrorCode.UnknownTopicOrPartition
-            : metadata is not null && Encoding.UTF8.GetByteCount(metadata) > context.Options.OffsetMetadataBytesMax
-                ? ErrorCode.OffsetMetadataTooLarge
-                : ErrorCode.None;
+        !Exists(topic, index) ? ErrorCode.UnknownTopicOrPartition
+        : metadata?.Length > context.Options.OffsetMetadataBytesMax ? ErrorCode.OffsetMetadataTooLarge
+        : ErrorCode.None;
 
     private OffsetFetchResponse.OffsetFetchResponseTopics AddOffsets(
         Turn turn,

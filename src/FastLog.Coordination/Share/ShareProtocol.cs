@@ -114,9 +114,10 @@ public sealed partial class ShareProtocol(GroupContext context)
     {
         var reason = request switch
         {
-            { GroupId: "" } => "The group id is empty.",
-            { MemberId: "" } => "The member id is empty: members of share groups choose their own.",
-            { RackId: "" } => "The rack id is empty.",
+            _ when HeartbeatRules.IsBlank(request.GroupId) => "The group id is empty.",
+            _ when HeartbeatRules.IsBlank(request.MemberId) =>
+                "The member id is empty: members of share groups choose their own.",
+            _ when HeartbeatRules.IsBlank(request.RackId) => "The rack id is empty.",
             { MemberEpoch: < LeaveEpoch } => $"The member epoch {request.MemberEpoch} is invalid.",
             { MemberEpoch: JoinEpoch, SubscribedTopicNames: null or [] } => "A member that joins must name its topics.",
             _ => null,
@@ -146,7 +147,7 @@ public sealed partial class ShareProtocol(GroupContext context)
     // An old epoch is no reason to fence a member: it has no partition for itself that it would have to give up.
     private Refusal? CheckMember(ShareGroup? group, ShareGroupHeartbeatRequest request)
     {
-        if (IsOfOtherType(request.GroupId))
+        if (IsOfOtherType(request.GroupId) || (group is null && request.MemberEpoch != JoinEpoch))
         {
             return NotFound(request.GroupId);
         }

@@ -44,9 +44,9 @@ internal static class StreamsHeartbeatRules
 
     private static string? WhyInvalid(StreamsGroupHeartbeatRequest request) => request switch
     {
-        _ when string.IsNullOrWhiteSpace(request.MemberId) => "MemberId can't be empty.",
-        _ when string.IsNullOrWhiteSpace(request.GroupId) => "GroupId can't be empty.",
-        { RackId: { } rack } when string.IsNullOrWhiteSpace(rack) => "RackId can't be empty.",
+        _ when HeartbeatRules.IsBlank(request.MemberId) => "MemberId can't be empty.",
+        _ when HeartbeatRules.IsBlank(request.GroupId) => "GroupId can't be empty.",
+        _ when HeartbeatRules.IsBlank(request.RackId) => "RackId can't be empty.",
         { MemberEpoch: 0, RebalanceTimeoutMs: -1 } => "RebalanceTimeoutMs must be provided in first request.",
         { MemberEpoch: 0, ActiveTasks: not { Count: 0 } } => "ActiveTasks must be empty when (re-)joining.",
         { MemberEpoch: 0, StandbyTasks: not { Count: 0 } } => "StandbyTasks must be empty when (re-)joining.",

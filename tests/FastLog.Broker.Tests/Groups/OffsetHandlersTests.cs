@@ -88,7 +88,7 @@ public sealed class OffsetHandlersTests
         using var client = broker.Connect();
         OffsetRequests.Prepare(client, "t");
         var commit = OffsetRequests.Commit("g", "t", (0, 5), (1, 6), (4, 7), (-1, 8));
-        commit.Topics[0].Partitions[1].CommittedMetadata = "ééé";
+        commit.Topics[0].Partitions[1].CommittedMetadata = "ééééé";
         var unknown = commit.Topics.Add();
         unknown.Name = "unknown";
         unknown.Partitions.Add().CommittedMetadata = null;

@@ -14,6 +14,8 @@ public sealed class ShareGroupTests : QueueTests
     {
         var listed = Assert.Single(Client.Send(new ListGroupsRequest(), 5).Groups);
         Assert.Equal(("g", "share", "Stable"), (listed.GroupId, listed.GroupType, listed.GroupState));
+        Assert.Single(Client.Send(new ListGroupsRequest { StatesFilter = { " stable " } }, 5).Groups);
+        Assert.Empty(Client.Send(new ListGroupsRequest { StatesFilter = { " empty " } }, 5).Groups);
         var groups = Client.Send(new ShareGroupDescribeRequest { GroupIds = { "g", "other" } }, 1).Groups;
         Assert.Equal("jobs", Assert.Single(Assert.Single(groups[0].Members).Assignment.TopicPartitions).TopicName);
         Assert.Equal(ErrorCode.GroupIdNotFound, groups[1].ErrorCode);

@@ -16,6 +16,10 @@ public sealed class HeartbeatRulesTests
         { "GroupId can't be empty.", request => request.GroupId = "" },
         { "InstanceId can't be empty.", request => request.InstanceId = "" },
         { "RackId can't be empty.", request => request.RackId = "" },
+        { "MemberId can't be empty.", request => request.MemberId = " " },
+        { "GroupId can't be empty.", request => request.GroupId = " \t" },
+        { "InstanceId can't be empty.", request => request.InstanceId = "\n" },
+        { "RackId can't be empty.", request => request.RackId = "\0" },
         { "RebalanceTimeoutMs must be provided in first request.", request => request.RebalanceTimeoutMs = -1 },
         { "TopicPartitions must be empty when (re-)joining.", request => request.TopicPartitions = null },
         { "TopicPartitions must be empty when (re-)joining.", request => request.TopicPartitions = ToList(Partitions("a", 0)) },
@@ -38,6 +42,12 @@ public sealed class HeartbeatRulesTests
         Assert.Equal(message, response.ErrorMessage);
         Assert.Null(_runner.Groups.Find("g"));
     }
+
+    [Theory]
+    [InlineData(" m ")]
+    [InlineData("\u00A0")]
+    public void An_id_that_Java_does_not_trim_away_is_taken_as_it_is(string memberId) =>
+        Assert.Equal(memberId, _runner.Accept(Joining(memberId, "a")).MemberId);
 
     [Fact]
     public void Version_0_is_given_a_member_id()

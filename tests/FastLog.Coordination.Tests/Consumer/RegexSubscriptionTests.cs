@@ -8,7 +8,7 @@ public sealed class RegexSubscriptionTests
 {
     private readonly TurnRunner _runner = new()
     {
-        Topics = new StubTopics().With("a1", 1).With("a2", 2).With("b", 4).With("a-inner", 8, isInternal: true),
+        Topics = new StubTopics().With("a1", 1).With("a2", 2).With("b", 4).With("__inner", 8, isInternal: true),
     };
 
     [Fact]
@@ -23,6 +23,13 @@ public sealed class RegexSubscriptionTests
         Assert.True(_runner.Group().IsSubscribedTo("a2"));
         Assert.False(_runner.Group().IsSubscribedTo("b"));
     }
+
+    [Theory]
+    [InlineData("__in.*", 8)]
+    [InlineData(".*", 15)]
+    [InlineData("[^_].*", 7)]
+    public void Internal_topics_match_like_others(string regex, int partitionsCount) =>
+        Assert.Equal(partitionsCount, _runner.Accept(Regex("m1", regex)).Assigned()!.Count);
 
     [Fact]
     public void A_topic_that_appears_is_matched_but_not_at_every_change()

@@ -64,7 +64,8 @@ public sealed class OffsetProtocolTests : IDisposable
     [InlineData("nowhere", 0, "", ErrorCode.UnknownTopicOrPartition)]
     [InlineData("t", 0, "12345678", ErrorCode.None)]
     [InlineData("t", 0, "123456789", ErrorCode.OffsetMetadataTooLarge)]
-    [InlineData("t", 0, "ééééé", ErrorCode.OffsetMetadataTooLarge)]
+    [InlineData("t", 0, "éééééééé", ErrorCode.None)]
+    [InlineData("t", 0, "ééééééééé", ErrorCode.OffsetMetadataTooLarge)]
     public void A_commit_is_checked_by_partition(string topic, int partition, string text, ErrorCode error)
     {
         Assert.Equal(error, _bench.Commit("g", topic, partition, 6, request => request.Topics[0].Partitions[0].CommittedMetadata = text));
@@ -168,6 +169,8 @@ public sealed class OffsetProtocolTests : IDisposable
         _bench.Commit(partition: 1);
         Assert.Equal((ErrorCode.None, ErrorCode.None), DeleteOffset("g", partition: 1));
         Assert.Equal((ErrorCode.None, ErrorCode.None), DeleteOffset("g", partition: 2));
+        Assert.Equal((ErrorCode.None, ErrorCode.UnknownTopicOrPartition), DeleteOffset("g", partition: 4));
+        Assert.Equal((ErrorCode.None, ErrorCode.UnknownTopicOrPartition), DeleteOffset("g", partition: -1));
         Assert.Equal((ErrorCode.GroupIdNotFound, ErrorCode.None), DeleteOffset("nobody", partition: 1));
         Assert.Equal((1, null), (_bench.OffsetAfterReload(), _bench.OffsetAfterReload(partition: 1)));
 
@@ -186,6 +189,7 @@ public sealed class OffsetProtocolTests : IDisposable
         Assert.Equal(ErrorCode.None, _bench.Commit("c", with: request =>
             (request.MemberId, request.GenerationIdOrMemberEpoch) = ("m", joined.MemberEpoch)));
         Assert.Equal((ErrorCode.None, ErrorCode.GroupSubscribedToTopic), DeleteOffset("c", partition: 0));
+        Assert.Equal((ErrorCode.None, ErrorCode.UnknownTopicOrPartition), DeleteOffset("c", partition: 4));
         Assert.Equal(ErrorCode.NonEmptyGroup, Delete("c"));
         Assert.Equal(ErrorCode.StaleMemberEpoch, _bench.Commit("c", with: request =>
             (request.MemberId, request.GenerationIdOrMemberEpoch) = ("m", joined.MemberEpoch + 1)));

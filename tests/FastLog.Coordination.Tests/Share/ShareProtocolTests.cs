@@ -51,12 +51,15 @@ public sealed class ShareProtocolTests : IDisposable
         Assert.Equal(ErrorCode.InvalidRequest, Beat("", 0, ["t"]).ErrorCode);
         Assert.Equal(ErrorCode.InvalidRequest, Beat("a", 0).ErrorCode);
         Assert.Equal(ErrorCode.InvalidRequest, Beat("a", -2).ErrorCode);
-        Assert.Equal(ErrorCode.UnknownMemberId, Beat("a", -1).ErrorCode);
+        Assert.Equal(ErrorCode.InvalidRequest, Beat(" ", 0, ["t"]).ErrorCode);
+        Assert.Equal(ErrorCode.GroupIdNotFound, Beat("a", -1).ErrorCode);
+        Assert.Equal(ErrorCode.GroupIdNotFound, Beat("a", 3).ErrorCode);
         _bench.RefuseNext(ErrorCode.NotEnoughReplicas);
         Assert.Equal(ErrorCode.CoordinatorNotAvailable, Beat("a", 0, ["t"]).ErrorCode);
         Assert.Empty(_bench.Shard.Groups.All);
         Beat("a", 0, ["t"]);
         Beat("b", 0, ["t"]);
+        Assert.Equal(ErrorCode.UnknownMemberId, Beat("c", -1).ErrorCode);
         Assert.Equal(ErrorCode.FencedMemberEpoch, Beat("a", 99).ErrorCode);
         Assert.Equal(ErrorCode.GroupMaxSizeReached, Beat("c", 0, ["t"]).ErrorCode);
     }
@@ -66,6 +69,7 @@ public sealed class ShareProtocolTests : IDisposable
     {
         Ask((protocol, turn) => protocol.BeginReset(turn, "queue", ["t"]));
         Assert.Equal(ErrorCode.GroupIdNotFound, _bench.Commit("queue"));
+        Assert.Equal(-1, _bench.Fetch("queue").CommittedOffset);
         var join = new JoinGroupRequest { GroupId = "queue", ProtocolType = "consumer", SessionTimeoutMs = 10_000 };
         join.Protocols.Add().Name = "range";
         var joined = _bench.Ask<JoinGroupResponse>((s, turn, reply) => s.JoinGroup(turn, new("", "", 9), join, reply));

@@ -35,6 +35,7 @@ public sealed class ShareCommandTests : IAsyncLifetime
         Assert.Equal(["b", "c"], await LinesAsync($"{Consume} --count 2"));
         Assert.Empty(await LinesAsync($"{Consume} --timeout-ms 100"));
 
+        await SaysAsync("$fastlog group delete g --topic jobs", 1, "is a share group");
         await LinesAsync("$fastlog share delete g --topic jobs");
         Assert.Equal(["a"], await LinesAsync($"{Consume} --count 1"));
         await LinesAsync("$fastlog share delete g");

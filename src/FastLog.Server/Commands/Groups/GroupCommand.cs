@@ -2,6 +2,7 @@ using System.CommandLine;
 using FastLog.Client;
 using FastLog.Operations;
 using FastLog.Operations.Groups;
+using FastLog.Protocol;
 using FastLog.Server.Commands.Output;
 
 namespace FastLog.Server.Commands;
@@ -134,6 +135,10 @@ internal static class GroupCommand
                 {
                     await admin.DeleteGroupOffsetsAsync(groupId, partitions, cancellationToken).ConfigureAwait(false);
                 }
+                else
+                {
+                    await RefuseShareGroupAsync(admin, groupId, cancellationToken).ConfigureAwait(false);
+                }
 
                 Console.WriteLine($"deleted the offsets of {Plural.Partitions(partitions.Count)} of group {groupId}");
             }
@@ -142,5 +147,22 @@ internal static class GroupCommand
                 && (topic.Partitions.Count == 0 || topic.Partitions.Contains(partition.Partition)));
         });
         return command;
+    }
+
+    // A share group has no committed offsets, so to delete none of them would look like a success.
+    private static async Task RefuseShareGroupAsync(
+        AdminClient admin, string groupId, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await admin.DescribeShareGroupAsync(groupId, cancellationToken).ConfigureAwait(false);
+        }
+        catch (KafkaException e) when (e.ErrorCode == ErrorCode.GroupIdNotFound)
+        {
+            return;
+        }
+
+        throw new KafkaException(
+            ErrorCode.GroupIdNotFound, $"group {groupId} is a share group: use 'fastlog share delete'");
     }
 }
