@@ -5,7 +5,7 @@ using FastLog.Protocol.Messages;
 
 namespace FastLog.Coordination.Tests.Consumer;
 
-/// <summary>The group "g" of a whole shard, which members of both protocols and admin clients send requests to.</summary>
+/// <summary>The group "g" of a whole shard, for members of both protocols and for admin clients.</summary>
 internal sealed class MixedGroup(GroupCoordinatorOptions? options = null) : IDisposable
 {
     private static readonly RequestOrigin Origin = new("client", "/host", 3);
