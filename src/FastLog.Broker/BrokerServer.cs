@@ -189,7 +189,9 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
     public async Task<IReadOnlyList<ConfigChange>> ReloadAsync(BrokerConfig given)
     {
         _channels.Check(new LiveBrokerConfig(_node.LiveConfig.Given.WithGiven(given)).In(Image), keys: []);
-        return await _node.ReloadAsync(given).ConfigureAwait(false);
+        var changes = await _node.ReloadAsync(given).ConfigureAwait(false);
+        await (_clients?.FollowHostsAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+        return changes;
     }
 
     /// <summary>Hands over what it leads, stops taking requests, answers those taken, flushes and marks the directories

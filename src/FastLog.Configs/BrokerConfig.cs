@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Net;
 
 namespace FastLog.Configs;
@@ -101,6 +102,10 @@ public sealed partial record BrokerConfig
 
     /// <summary><c>max.connections.per.ip.overrides</c>.</summary>
     public required IReadOnlyDictionary<IPAddress, int> ConnectionsPerIpMaxOverrides { get; init; }
+
+    /// <summary>The entries of <c>max.connections.per.ip.overrides</c> that name a host.</summary>
+    internal IReadOnlyDictionary<string, int> ConnectionsPerHostMaxOverrides { get; init; } =
+        FrozenDictionary<string, int>.Empty;
 
     /// <summary><c>connections.max.idle.ms</c>; negative means for ever.</summary>
     public required long ConnectionsIdleMsMax { get; init; }
@@ -232,7 +237,11 @@ public sealed partial record BrokerConfig
     /// <exception cref="ConfigException">A value cannot be used, alone or with the others.</exception>
     public BrokerConfig WithDynamic(
         IReadOnlyDictionary<string, string> forAllBrokers, IReadOnlyDictionary<string, string> forThisBroker) =>
-        BrokerConfigReader.Read(Values.WithDynamic(forAllBrokers, forThisBroker), MachineHostName);
+        With(Values.WithDynamic(forAllBrokers, forThisBroker));
+
+    /// <summary>The configuration of the same machine with other values.</summary>
+    /// <exception cref="ConfigException">A value cannot be used with the others.</exception>
+    internal BrokerConfig With(BrokerConfigValues values) => BrokerConfigReader.Read(values, MachineHostName);
 }
 
 /// <summary>A configuration and what its owner should know about it.</summary>

@@ -13,7 +13,6 @@ namespace FastLog.Configs;
 /// <item><c>listeners</c> and <c>listener.security.protocol.map</c> do not change at run time.</item>
 /// <item><c>socket.send.buffer.bytes</c> and <c>socket.receive.buffer.bytes</c> are -1: the system adapts them.</item>
 /// <item><c>max.connections</c> closes what is too much; Kafka lets it wait.</item>
-/// <item><c>max.connections.per.ip.overrides</c> takes IP addresses, no names of hosts.</item>
 /// <item><c>log.segment.bytes</c> may be as small as 14, as in Kafka before 4.0.</item>
 /// <item>The bounds of a share group's delivery count and record locks are wider.</item>
 /// <item><c>sasl.oauthbearer.allow.unverified.*</c> have no default, so a listener starts without them.</item>

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace FastLog.Configs;
 
 /// <content>Quotas.</content>
@@ -19,7 +17,7 @@ internal sealed partial class BrokerConfigReader
     // One that is the broker's own limit needs no count of its own.
     private Dictionary<string, int> OwnLimits(BrokerListeners listeners, string name) => (
         from listener in listeners.Opened
-        let limit = int.Parse(_values.GetFor(listener.Name, name)!, CultureInfo.InvariantCulture)
+        let limit = (int)(long)Definition(name).Parse(_values.GetFor(listener.Name, name)!)
         where limit != Int(name)
         select (listener.Name, limit)).ToDictionary();
 }

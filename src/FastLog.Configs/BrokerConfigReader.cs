@@ -71,6 +71,7 @@ internal sealed partial class BrokerConfigReader
         }.Check(warnings);
         WarnOfRoles(roles, warnings);
         WarnOfClientCertificates(listeners, warnings);
+        var overrides = PerIpOverrides.Read(_values);
         return new BrokerConfig
         {
             Values = _values,
@@ -103,7 +104,8 @@ internal sealed partial class BrokerConfigReader
             QueuedRequestBytesMax = QueuedRequestBytesMax(),
             ConnectionsMax = Int("max.connections"),
             ConnectionsPerIpMax = Int("max.connections.per.ip"),
-            ConnectionsPerIpMaxOverrides = PerIpOverrides.Read(_values),
+            ConnectionsPerIpMaxOverrides = overrides.ByAddress,
+            ConnectionsPerHostMaxOverrides = overrides.ByHost,
             ConnectionsIdleMsMax = Long("connections.max.idle.ms"),
             FetchBytesMax = Int("fetch.max.bytes"),
             FetchSessionCacheSlotsMax = Int("max.incremental.fetch.session.cache.slots"),

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using FastLog.Configs.Stored;
 
 namespace FastLog.Configs;
 
@@ -53,6 +54,13 @@ public sealed class BrokerConfigValues
     /// <summary>The defaults that count in place of the catalogue's on this node.</summary>
     internal IReadOnlyDictionary<string, string> OwnDefaults { get; private init; } = None;
 
+    /// <summary>The values set at run time that were left out, this broker's first.</summary>
+    internal IReadOnlyList<UnusableConfig> Unusable { get; private init; } = [];
+
+    /// <summary>Those of them that would count, because no usable value overrides them.</summary>
+    internal IEnumerable<UnusableConfig> Missed => Unusable.Where(one => !_layers.Any(
+        layer => layer.Source <= one.Source && layer.Values.ContainsKey(StrongestSynonymOf(one.Name))));
+
     /// <summary>All that is set, in the file or at run time.</summary>
     internal IEnumerable<KeyValuePair<string, string>> Set => _layers.SelectMany(layer => layer.Values);
 
@@ -91,12 +99,7 @@ public sealed class BrokerConfigValues
     /// <exception cref="ConfigException">A value is of another type, or not allowed.</exception>
     public BrokerConfigValues WithDynamic(
         IReadOnlyDictionary<string, string> forAllBrokers, IReadOnlyDictionary<string, string> forThisBroker) =>
-        new(Checked(forThisBroker), Checked(forAllBrokers), _layers[^1].Values)
-        {
-            Origins = Origins,
-            OwnDefaults = OwnDefaults,
-            Written = Written,
-        };
+        WithStored(forAllBrokers, forThisBroker, []);
 
     /// <summary>The same values, with other defaults for some keys.</summary>
     public BrokerConfigValues WithDefaults(IReadOnlyDictionary<string, string> defaults) =>
@@ -104,6 +107,7 @@ public sealed class BrokerConfigValues
         {
             Origins = Origins,
             OwnDefaults = defaults,
+            Unusable = Unusable,
             Written = Written,
         };
 
@@ -236,6 +240,24 @@ public sealed class BrokerConfigValues
         places.RemoveRange(0, Math.Max(0, places.FindIndex(place => place.Name == name)));
         return places.Count > 0 && places[0].Name == name ? places : [];
     }
+
+    /// <summary>The key in milliseconds for one in hours or minutes; any other key itself.</summary>
+    internal static string StrongestSynonymOf(string name) =>
+        Synonyms.Values.FirstOrDefault(names => names.Contains(name))?[0] ?? name;
+
+    /// <summary>The same as <see cref="WithDynamic"/>, knowing which stored values were left out.</summary>
+    /// <exception cref="ConfigException">A value is of another type, or not allowed.</exception>
+    internal BrokerConfigValues WithStored(
+        IReadOnlyDictionary<string, string> forAllBrokers,
+        IReadOnlyDictionary<string, string> forThisBroker,
+        IEnumerable<UnusableConfig> unusable) =>
+        new(Checked(forThisBroker), Checked(forAllBrokers), _layers[^1].Values)
+        {
+            Origins = Origins,
+            OwnDefaults = OwnDefaults,
+            Unusable = [.. unusable.OrderBy(one => one.Source).ThenBy(one => one.Name, StringComparer.Ordinal)],
+            Written = Written,
+        };
 
     /// <summary>A value from elsewhere, with its placeholders filled by this node's config providers.</summary>
     /// <exception cref="FormatException">One cannot be filled; the message holds no secret.</exception>

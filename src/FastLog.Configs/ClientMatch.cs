@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using FastLog.Security.Patterns;
 
 namespace FastLog.Configs;
@@ -16,6 +17,8 @@ public readonly record struct ClientTraits(
 /// <summary>One thing that clients are chosen by: a trait that matches a pattern of Java as a whole.</summary>
 public sealed class ClientMatch
 {
+    private static readonly TimeSpan BacktrackingTimeMax = TimeSpan.FromMilliseconds(100);
+
     private readonly Func<ClientTraits, string> _trait;
     private readonly JavaPattern _pattern;
 
@@ -37,7 +40,8 @@ public sealed class ClientMatch
 
         try
         {
-            return new ClientMatch(trait, JavaPattern.ParseLinear(text[(equalsSign + 1)..].Trim()));
+            // Kafka splits at equals signs, and so drops those at the end.
+            return new ClientMatch(trait, ParsePattern(text[(equalsSign + 1)..].TrimEnd('=').Trim()));
         }
         catch (FormatException)
         {
@@ -46,7 +50,30 @@ public sealed class ClientMatch
     }
 
     /// <summary>Whether a client is meant.</summary>
-    public bool Includes(in ClientTraits client) => _pattern.Matches(_trait(client));
+    public bool Includes(in ClientTraits client)
+    {
+        try
+        {
+            return _pattern.Matches(_trait(client));
+        }
+        catch (RegexMatchTimeoutException)
+        {
+            return false;
+        }
+    }
+
+    // Clients choose the texts, so only a pattern that needs it may backtrack.
+    private static JavaPattern ParsePattern(string pattern)
+    {
+        try
+        {
+            return JavaPattern.ParseLinear(pattern);
+        }
+        catch (FormatException)
+        {
+            return JavaPattern.Parse(pattern, BacktrackingTimeMax);
+        }
+    }
 
     private static Func<ClientTraits, string>? TraitOf(string name) => name switch
     {

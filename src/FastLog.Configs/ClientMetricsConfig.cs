@@ -1,4 +1,6 @@
 using FastLog.Configs.Catalogue;
+using FastLog.Configs.Spelling;
+using FastLog.Configs.Stored;
 
 namespace FastLog.Configs;
 
@@ -21,17 +23,28 @@ public static class ClientMetricsConfig
 
             if (definition.WhyRefused(value) is { } reason)
             {
-                return reason;
+                return name == "match" && Array.Find(Words(value), one => ClientMatch.TryParse(one) is null) is { } bad
+                    ? $"Illegal client matching pattern: {Quoted.Plain(bad)}"
+                    : reason;
             }
         }
 
-        var badPattern = values.TryGetValue("match", out var match)
-            ? Words(match).FirstOrDefault(pattern => ClientMatch.TryParse(pattern) is null)
-            : null;
-        return badPattern is null ? null : $"Illegal client matching pattern: {Quoted.Plain(badPattern)}";
+        return null;
     }
+
+    /// <summary>Judges each of a subscription's values.</summary>
+    internal static StoredValues OwnValuesOf(IReadOnlyDictionary<string, string> stored) =>
+        new(Catalog, stored, ConfigSource.ClientMetrics);
+
+    /// <summary>What a checked value of <c>match</c> asks for. Of two patterns for one trait the last counts, as in
+    /// Kafka.</summary>
+    internal static List<ClientMatch> MatchesOf(string list) =>
+    [
+        .. Words(list).GroupBy(pair => pair.Split('=')[0].Trim())
+            .Select(same => ClientMatch.TryParse(same.Last())).OfType<ClientMatch>(),
+    ];
 
     /// <summary>The items of a value that is a list.</summary>
     internal static string[] Words(string list) =>
-        list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        JavaText.Trim(list).Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 }

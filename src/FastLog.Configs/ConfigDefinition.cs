@@ -1,4 +1,5 @@
 using System.Globalization;
+using FastLog.Configs.Spelling;
 
 namespace FastLog.Configs;
 
@@ -72,7 +73,7 @@ public sealed record ConfigDefinition(
     /// <returns>True when the value can be used.</returns>
     public bool TryParse(string text, out object value, out ConfigFault? fault)
     {
-        var trimmed = text.Trim();
+        var trimmed = JavaText.Trim(text);
         var parsed = ParseType(trimmed);
         if (parsed is null)
         {
@@ -95,24 +96,27 @@ public sealed record ConfigDefinition(
             ? value
             : throw ConfigException.About(Name, fault!.Reason);
 
-    /// <summary>Null when the value can be used, otherwise the reason to send with INVALID_CONFIG.</summary>
+    /// <summary>Null when the value may be stored, otherwise the reason to send with INVALID_CONFIG.</summary>
     public string? WhyRefused(string text) =>
-        TryParse(text, out _, out var fault)
-            ? null
-            : $"Invalid value {(IsSensitive ? "[hidden]" : Quoted.Plain(text.Trim()))} "
-                + $"for configuration {Name}: {fault!.KafkaReason}";
+        (TryParse(text, out var value, out var fault) ? KafkaReadBack.WhyNot(this, text, value) : fault!.KafkaReason)
+        is { } reason
+            ? $"Invalid value {(IsSensitive ? "[hidden]" : Quoted.Plain(text.Trim()))} "
+                + $"for configuration {Name}: {reason}"
+            : null;
 
     /// <summary>
     /// The value as Kafka shows it: numbers without plus sign or leading zeros, booleans in small letters, lists
     /// without spaces. A value that does not parse comes back trimmed.
     /// </summary>
     public string Normalize(string text) =>
-        ParseType(text.Trim()) switch
+        ParseType(JavaText.Trim(text)) switch
         {
             long number => number.ToString(CultureInfo.InvariantCulture),
             bool flag => flag ? "true" : "false",
             IReadOnlyList<string> words => string.Join(',', words),
-            _ => text.Trim(),
+            double real when !double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _) =>
+                real.ToString(CultureInfo.InvariantCulture),
+            _ => JavaText.Trim(text),
         };
 
     private object? ParseType(string text) => Type switch
@@ -121,20 +125,13 @@ public sealed record ConfigDefinition(
         ConfigType.Short => ParseWhole(text, short.MinValue, short.MaxValue),
         ConfigType.Int => ParseWhole(text, int.MinValue, int.MaxValue),
         ConfigType.Long => ParseWhole(text, long.MinValue, long.MaxValue),
-        ConfigType.Double =>
-            // No bound and no share can be kept that is not a number, so it is none.
-            double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var real) && !double.IsNaN(real)
-                ? real
-                : null,
+        ConfigType.Double => JavaText.ParseDouble(text),
         ConfigType.List => ParseList(text),
         _ => text,
     };
 
     private static long? ParseWhole(string text, long min, long max) =>
-        long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
-        && number >= min && number <= max
-            ? number
-            : null;
+        JavaText.ParseWhole(text) is { } number && number >= min && number <= max ? number : null;
 
     private static string[] ParseList(string text) =>
         text.Length == 0 ? [] : text.Split(',', StringSplitOptions.TrimEntries);

@@ -1,3 +1,5 @@
+using FastLog.Configs.Stored;
+
 namespace FastLog.Configs;
 
 /// <summary>
@@ -22,7 +24,7 @@ public static class ConfigDescriber
             }
         }
 
-        return entries;
+        return WithUnusable(entries, topic.Unusable, TopicConfigDefinitions.Catalog.Find, names);
     }
 
     /// <summary>The configuration of a broker; keys internal to Kafka only when they are set.</summary>
@@ -46,7 +48,7 @@ public static class ConfigDescriber
             entries.Add(BrokerEntry(values, definition, definition.Normalize(values.SynonymsOf(name)[0].Value!)));
         }
 
-        return entries;
+        return WithUnusable(entries, values.Missed, BrokerConfigDefinitions.Find, names);
     }
 
     /// <summary>What is set at run time for all brokers: the broker resource with the empty name.</summary>
@@ -68,7 +70,8 @@ public static class ConfigDescriber
             }
         }
 
-        return entries;
+        var unusable = values.Unusable.Where(one => one.Source == ConfigSource.DynamicDefaultBroker);
+        return WithUnusable(entries, unusable, BrokerConfigDefinitions.Find, names);
     }
 
     /// <summary>The configuration of a group.</summary>
@@ -111,6 +114,36 @@ public static class ConfigDescriber
             }
 
             entries.Add(Entry(definition, places[0].Value, isReadOnly: false, places));
+        }
+
+        return WithUnusable(entries, new StoredValues(catalog, overrides, source).Unusable, catalog.Find, names);
+    }
+
+    /// <summary>Shows what is stored and not in force under its key, so that an operator can find and delete it.
+    /// </summary>
+    private static List<ConfigEntry> WithUnusable(
+        List<ConfigEntry> entries,
+        IEnumerable<UnusableConfig> unusable,
+        Func<string, ConfigDefinition?> find,
+        IReadOnlyCollection<string>? names)
+    {
+        foreach (var one in unusable.Where(one => IsAsked(names, one.Name)).DistinctBy(one => one.Name))
+        {
+            // A broker's unknown key may be the password of a plug-in.
+            var key = find(one.Name);
+            var isSecret = key?.IsSensitive
+                ?? one.Source is ConfigSource.DynamicBroker or ConfigSource.DynamicDefaultBroker;
+            var value = isSecret ? null : one.Value;
+            entries.RemoveAll(entry => entry.Name == one.Name);
+            entries.Add(new ConfigEntry(
+                one.Name,
+                value,
+                IsReadOnly: false,
+                one.Source,
+                isSecret,
+                [new(one.Name, value, one.Source)],
+                key?.Type ?? ConfigType.String,
+                one.Documentation));
         }
 
         return entries;

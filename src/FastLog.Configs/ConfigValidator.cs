@@ -1,4 +1,5 @@
 using System.Globalization;
+using FastLog.Configs.Spelling;
 
 namespace FastLog.Configs;
 
@@ -25,6 +26,9 @@ public abstract record ConfigValidator
 
     /// <summary>Nothing, or the name of a topic that cannot be one of the cluster's own.</summary>
     public static ConfigValidator OptionalUserTopic { get; } = new UserTopicRule();
+
+    /// <summary>A time above zero, or any negative number for no limit.</summary>
+    internal static ConfigValidator TimeOrNoLimit { get; } = new NotZero();
 
     /// <summary>Null when the value is allowed, otherwise the reason as Kafka words it.</summary>
     public abstract string? Check(object value);
@@ -83,6 +87,13 @@ public abstract record ConfigValidator
         }
     }
 
+    private sealed record NotZero : ConfigValidator
+    {
+        public override string Expected => "1 or more, or -1";
+
+        public override string? Check(object value) => (long)value == 0 ? "Value must be at least 1" : null;
+    }
+
     private sealed record FractionRange(double Min, double Max) : ConfigValidator
     {
         public override string Expected => string.Create(CultureInfo.InvariantCulture, $"{Min} to {Max}");
@@ -123,7 +134,7 @@ public abstract record ConfigValidator
 
         public override string? Check(object value)
         {
-            var pairs = (IReadOnlyList<string>)value;
+            string[] pairs = [.. ((IReadOnlyList<string>)value).Where(pair => pair.Length > 0)];
             var isGood = pairs is ["*"] || pairs.All(IsPair);
             return isGood ? null : $"Must be {Expected}";
         }
@@ -150,30 +161,9 @@ public abstract record ConfigValidator
 
     private sealed record OffsetResetRule : ConfigValidator
     {
-        private const string ByDuration = "by_duration:";
-
         public override string Expected => "earliest, latest or by_duration:PnDTnHnMn.nS";
 
         public override string? Check(object value) =>
-            (string)value is "earliest" or "latest" || IsDuration((string)value)
-                ? null
-                : $"Invalid value, must be {Expected}";
-
-        private static bool IsDuration(string text)
-        {
-            if (!text.StartsWith(ByDuration, StringComparison.Ordinal))
-            {
-                return false;
-            }
-
-            try
-            {
-                return System.Xml.XmlConvert.ToTimeSpan(text[ByDuration.Length..]) >= TimeSpan.Zero;
-            }
-            catch (Exception e) when (e is FormatException or OverflowException)
-            {
-                return false;
-            }
-        }
+            OffsetResetText.TryParse((string)value, out _) ? null : $"Invalid value, must be {Expected}";
     }
 }

@@ -1,3 +1,5 @@
+using FastLog.Configs.Spelling;
+
 namespace FastLog.Configs;
 
 /// <summary>Kafka's rules for a dead letter topic that was named by Kafka's key (KIP-1191).</summary>
@@ -20,6 +22,6 @@ public sealed record DeadLetterQueue(bool CopiesRecords, string TopicPrefix, boo
     public string? WhyRefused(string topic, IReadOnlyDictionary<string, string>? overrides) =>
         !topic.StartsWith(TopicPrefix, StringComparison.Ordinal)
             ? $"its name does not begin with '{TopicPrefix}' ({PrefixKey})"
-        : overrides is null || (bool.TryParse(overrides.GetValueOrDefault(EnableKey), out var isOn) && isOn) ? null
+        : overrides is null || JavaText.IsTrue(overrides.GetValueOrDefault(EnableKey)) ? null
         : $"it does not have {EnableKey}=true";
 }

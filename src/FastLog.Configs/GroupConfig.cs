@@ -1,6 +1,7 @@
 using System.Globalization;
-using System.Xml;
 using FastLog.Configs.Catalogue;
+using FastLog.Configs.Spelling;
+using FastLog.Configs.Stored;
 
 namespace FastLog.Configs;
 
@@ -37,32 +38,8 @@ public static class GroupConfig
 
     /// <summary>Decides whether a group may have a set of own values.</summary>
     /// <returns>Null when it may, otherwise the reason to send with INVALID_CONFIG.</returns>
-    public static string? Validate(BrokerConfigValues broker, IReadOnlyDictionary<string, string> overrides)
-    {
-        foreach ((var name, var value) in overrides.OrderBy(pair => pair.Key, StringComparer.Ordinal))
-        {
-            if (!Catalog.TryGet(name, out var definition))
-            {
-                return $"Unknown group config name: {Quoted.Plain(name)}";
-            }
-
-            if (definition.WhyRefused(value) is { } reason)
-            {
-                return reason;
-            }
-        }
-
-        foreach ((var name, var bounds) in Bounded)
-        {
-            if (overrides.ContainsKey(name) && WhyOutOfBounds(broker, overrides, name, bounds) is { } reason)
-            {
-                return reason;
-            }
-        }
-
-        return WhyTooSlow(broker, overrides, "consumer") ?? WhyTooSlow(broker, overrides, "share")
-            ?? WhyTooSlow(broker, overrides, "streams");
-    }
+    public static string? Validate(BrokerConfigValues broker, IReadOnlyDictionary<string, string> overrides) =>
+        WhyNotChanged(broker, new Dictionary<string, string>(), overrides);
 
     /// <summary>What a group is told. A stored value that the broker's bounds no longer allow counts as the nearest
     /// one.</summary>
@@ -79,7 +56,7 @@ public static class GroupConfig
             ? new DeadLetterQueue(
                 (bool)Value(broker, overrides, "errors.deadletterqueue.copy.record.enable"),
                 broker.Get(DeadLetterQueue.PrefixKey).Value!.Trim(),
-                bool.Parse(broker.Get("errors.deadletterqueue.auto.create.topics.enable").Value!))
+                JavaText.IsTrue(broker.Get("errors.deadletterqueue.auto.create.topics.enable").Value))
             : null;
         return new(
             (int)Clamped(broker, overrides, Bounded[2].Name, Bounded[2].Bounds),
@@ -87,12 +64,9 @@ public static class GroupConfig
             (int)Clamped(broker, overrides, Bounded[4].Name, Bounded[4].Bounds),
             (int)Clamped(broker, overrides, Bounded[5].Name, Bounded[5].Bounds),
             (int)Clamped(broker, overrides, Bounded[6].Name, Bounded[6].Bounds),
-            (string)Value(broker, overrides, "share.auto.offset.reset") switch
-            {
-                "latest" => null,
-                "earliest" => TimeSpan.MaxValue,
-                var byDuration => XmlConvert.ToTimeSpan(byDuration.Split(':', 2)[1]),
-            },
+            OffsetResetText.TryParse((string)Value(broker, overrides, "share.auto.offset.reset"), out var startsBack)
+                ? startsBack
+                : throw new InvalidOperationException("Broken invariant: share.auto.offset.reset was not checked"),
             Value(broker, overrides, "share.isolation.level") is "read_committed",
             (string)Value(broker, overrides, queue is null ? DeadLetterTopicKey : DeadLetterQueue.TopicKey),
             (int)Number(broker, overrides, "fastlog.share.delivery.delay.ms"),
@@ -113,6 +87,42 @@ public static class GroupConfig
             (int)Clamped(broker, overrides, StandbysKey, StandbysBounds),
             (int)Number(broker, overrides, "streams.initial.rebalance.delay.ms"));
 
+    /// <summary>Judges each of a group's own values.</summary>
+    internal static StoredValues OwnValuesOf(IReadOnlyDictionary<string, string> stored) =>
+        new(Catalog, stored, ConfigSource.Group);
+
+    /// <summary>Null when a group's own values may change so. What was wrong before is no reason against it.</summary>
+    internal static string? WhyNotChanged(
+        BrokerConfigValues broker,
+        IReadOnlyDictionary<string, string> before,
+        IReadOnlyDictionary<string, string> after)
+    {
+        var changed = StoredValues.Changed(before, after).ToDictionary();
+        foreach ((var name, var value) in changed)
+        {
+            if (!Catalog.TryGet(name, out var definition))
+            {
+                return $"Unknown group config name: {Quoted.Plain(name)}";
+            }
+
+            if (definition.WhyRefused(value) is { } reason)
+            {
+                return reason;
+            }
+        }
+
+        foreach ((var name, var bounds) in Bounded)
+        {
+            if (changed.ContainsKey(name) && WhyOutOfBounds(broker, after, name, bounds) is { } reason)
+            {
+                return reason;
+            }
+        }
+
+        return WhyTooSlow(broker, before, after, "consumer") ?? WhyTooSlow(broker, before, after, "share")
+            ?? WhyTooSlow(broker, before, after, "streams");
+    }
+
     private static long Clamped(
         BrokerConfigValues broker, IReadOnlyDictionary<string, string> overrides, string name, string bounds) =>
         Math.Clamp(
@@ -120,12 +130,16 @@ public static class GroupConfig
 
     // Who beats less often than his session lasts is removed between two heartbeats.
     private static string? WhyTooSlow(
-        BrokerConfigValues broker, IReadOnlyDictionary<string, string> overrides, string kind)
+        BrokerConfigValues broker,
+        IReadOnlyDictionary<string, string> before,
+        IReadOnlyDictionary<string, string> after,
+        string kind)
     {
         var session = $"{kind}.session.timeout.ms";
         var heartbeat = $"{kind}.heartbeat.interval.ms";
-        return (overrides.ContainsKey(session) || overrides.ContainsKey(heartbeat))
-            && Number(broker, overrides, session) <= Number(broker, overrides, heartbeat)
+        var now = (Session: Number(broker, after, session), Heartbeat: Number(broker, after, heartbeat));
+        return now.Session <= now.Heartbeat
+            && now != (Number(broker, before, session), Number(broker, before, heartbeat))
             ? $"{session} must be greater than {heartbeat}"
             : null;
     }
@@ -148,9 +162,14 @@ public static class GroupConfig
     private static object Value(BrokerConfigValues broker, IReadOnlyDictionary<string, string> overrides, string name)
     {
         var definition = Catalog[name];
-        return overrides.TryGetValue(name, out var own) && definition.TryParse(own, out var parsed, out _)
-            ? parsed
-            : definition.Parse(definition.BrokerKey is { } key ? broker.Get(key).Value! : definition.Default!);
+        if (overrides.TryGetValue(name, out var own) && definition.TryParse(own, out var parsed, out _))
+        {
+            return parsed;
+        }
+
+        var safe = own is null ? null : StandIn.For(name)?.Values[0].Value;
+        return definition.Parse(
+            safe ?? (definition.BrokerKey is { } key ? broker.Get(key).Value! : definition.Default!));
     }
 
     private static long BrokerNumber(BrokerConfigValues broker, string bounds, string end)

@@ -1,39 +1,54 @@
-using System.Globalization;
 using System.Net;
+using FastLog.Configs.Spelling;
 
 namespace FastLog.Configs;
 
 /// <summary>Reads <c>max.connections.per.ip.overrides</c>: <c>address:count</c>, separated by commas.</summary>
 internal static class PerIpOverrides
 {
-    private const string Key = "max.connections.per.ip.overrides";
+    public const string Key = "max.connections.per.ip.overrides";
+
     private const string LimitKey = "max.connections.per.ip";
 
-    /// <summary>The counts by address.</summary>
+    /// <summary>The counts by address, and by the name of a host.</summary>
     /// <exception cref="ConfigException">One is no address with a count, or nobody could connect.</exception>
-    public static IReadOnlyDictionary<IPAddress, int> Read(BrokerConfigValues values)
+    public static (Dictionary<IPAddress, int> ByAddress, Dictionary<string, int> ByHost) Read(BrokerConfigValues values)
     {
-        var overrides = new Dictionary<IPAddress, int>();
+        Dictionary<IPAddress, int> byAddress = [];
+        Dictionary<string, int> byHost = new(StringComparer.Ordinal);
         var list = values.Get(Key).Value ?? "";
-        foreach (var text in list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
+        foreach (var text in list.Split(',').Select(JavaText.Trim).Where(one => one.Length > 0))
         {
             var colon = text.LastIndexOf(':');
-            var isGood = colon > 0
-                & IPAddress.TryParse(text.AsSpan(0, Math.Max(colon, 0)).Trim().Trim("[]"), out var address)
-                & int.TryParse(
-                    text.AsSpan(colon + 1), NumberStyles.AllowLeadingWhite, CultureInfo.InvariantCulture, out var max);
-            if (!isGood)
+            var host = JavaText.Trim(text[..Math.Max(colon, 0)]);
+            var count = JavaText.ParseWhole(JavaText.Trim(text[(colon + 1)..]));
+            var isAddress = IPAddress.TryParse(host.AsSpan().Trim("[]"), out var address);
+            if (count is not (>= int.MinValue and <= int.MaxValue) || !(isAddress || IsHostName(host)))
             {
-                // Kafka takes names of hosts too. What one stands for may change, and the limit would protect no more.
                 throw ConfigException.About(
-                    Key, $"{Quoted.Value(text)} is not allowed (expected address:count, the address an IP address)");
+                    Key, $"{Quoted.Value(text)} is not allowed (expected address:count or host:count)");
             }
 
-            overrides[address!.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address] = max;
+            // Kafka takes a negative count, and lets nobody in with it.
+            var max = (int)Math.Max(count.Value, 0);
+            if (isAddress)
+            {
+                byAddress[address!.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address] = max;
+            }
+            else
+            {
+                byHost[host] = max;
+            }
         }
 
-        return overrides.Count > 0 || values.Get(LimitKey).Value?.Trim() != "0"
-            ? overrides
+        var limit = (long)BrokerConfigDefinitions.Catalog[LimitKey].Parse(values.Get(LimitKey).Value!);
+        return byAddress.Count + byHost.Count > 0 || limit > 0
+            ? (byAddress, byHost)
             : throw ConfigException.About(LimitKey, $"'0' is not allowed (expected 1 or more, or addresses in {Key})");
     }
+
+    /// <summary>Whether a text can name a host. One of only digits and dots is a mistyped address.</summary>
+    public static bool IsHostName(string text) =>
+        text.Length <= 254 && text.Any(char.IsAsciiLetter)
+        && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_');
 }

@@ -10,6 +10,9 @@ internal static class Protection
     /// <summary>What Bitnami's image and chart write into sasl.enabled.mechanisms for everybody.</summary>
     public const string BitnamiMechanisms = "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512";
 
+    /// <summary>The key that names the stored protections without which a broker may start.</summary>
+    public const string AllowedKey = "fastlog.allow.unusable.configs";
+
     // What Java itself comes with: each does what FastLog does anyway.
     private static readonly string[] StockOfJava = ["SunX509", "NewSunX509", "PKIX", "SunPKIX", "X509", "SunJSSE"];
 

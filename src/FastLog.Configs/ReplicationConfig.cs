@@ -12,6 +12,13 @@ public sealed record ReplicationConfig
     /// rack.</summary>
     public const string RackAwareSelector = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
 
+    /// <summary>The keys of the rates that moves of replicas are held to.</summary>
+    internal static string[] ThrottleKeys { get; } =
+    [
+        "leader.replication.throttled.rate", "follower.replication.throttled.rate",
+        "replica.alter.log.dirs.io.max.bytes.per.second",
+    ];
+
     /// <summary><c>replica.lag.time.max.ms</c>: a follower that has not caught up for this long leaves the in-sync
     /// replicas.</summary>
     public long LagMsMax { get; init; } = 30_000;

@@ -1,3 +1,5 @@
+using FastLog.Configs.Spelling;
+
 namespace FastLog.Configs;
 
 /// <summary>Under which subject the schema of a record's key or value must be registered.</summary>
@@ -44,10 +46,10 @@ public sealed record SchemaValidation(SubjectStrategy Key, SubjectStrategy Value
 
         SubjectStrategy Read(string flag, string strategy) => IsTrue(overrides, flag)
             ? Enum.Parse<SubjectStrategy>(
-                overrides.GetValueOrDefault(strategy, Strategies[0]).Trim()[Package.Length..^Suffix.Length])
+                JavaText.Trim(overrides.GetValueOrDefault(strategy, Strategies[0]))[Package.Length..^Suffix.Length])
             : SubjectStrategy.None;
     }
 
     private static bool IsTrue(IReadOnlyDictionary<string, string> overrides, string key) =>
-        bool.TryParse(overrides.GetValueOrDefault(key), out var isOn) && isOn;
+        JavaText.IsTrue(overrides.GetValueOrDefault(key));
 }

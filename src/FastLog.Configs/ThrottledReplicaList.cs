@@ -25,15 +25,20 @@ public sealed class ThrottledReplicaList
 
         return pairs.Contains(All)
             ? new ThrottledReplicaList(null)
-            : new ThrottledReplicaList([.. pairs.Select(ParsePair)]);
+            : new ThrottledReplicaList([.. pairs.Select(ParsePair).OfType<(int, int)>()]);
     }
 
     /// <summary>Whether a partition's replica on a broker is among them.</summary>
     public bool Includes(int partition, int brokerId) => _named is null || _named.Contains((partition, brokerId));
 
-    private static (int Partition, int BrokerId) ParsePair(string pair)
-    {
-        var parts = pair.Split(':');
-        return (int.Parse(parts[0], CultureInfo.InvariantCulture), int.Parse(parts[1], CultureInfo.InvariantCulture));
-    }
+    /// <summary>Whether a checked item has a number that no partition or broker can have.</summary>
+    internal static bool IsTooLarge(string pair) => pair is not ("" or All) && ParsePair(pair) is null;
+
+    // Kafka stores empty items and numbers of any length. They name no replica.
+    private static (int Partition, int BrokerId)? ParsePair(string pair) =>
+        pair.Split(':') is [var first, var second]
+        && int.TryParse(first, CultureInfo.InvariantCulture, out var partition)
+        && int.TryParse(second, CultureInfo.InvariantCulture, out var brokerId)
+            ? (partition, brokerId)
+            : null;
 }

@@ -1,3 +1,5 @@
+using FastLog.Configs.Spelling;
+
 namespace FastLog.Configs;
 
 /// <summary>What a tiered topic may be configured with (KIP-405, KIP-950).</summary>
@@ -23,13 +25,16 @@ public static class TieringRules
                 + "remote.log.delete.on.disable=true. To keep them and only stop uploading, set "
                 + "remote.log.copy.disable=true.";
 
-    /// <summary>Null when a tiered topic may have these settings.</summary>
-    internal static string? WhyRefused(TopicSettings settings) => settings.IsCompacted
-        ? "A compacted topic cannot be tiered: remote.storage.enable=true needs cleanup.policy=delete. "
-            + $"To keep a copy of it in the store, set {SnapshotKey}=true."
-        : WhyRefused("ms", settings.LocalRetentionMs, settings.RetentionMs, settings.IsRemoteCopyDisabled)
-            ?? WhyRefused(
-                "bytes", settings.LocalRetentionBytes, settings.RetentionBytes, settings.IsRemoteCopyDisabled);
+    /// <summary>Each reason why a tiered topic may not have these settings.</summary>
+    internal static IEnumerable<string> WhyRefused(TopicSettings settings) => new[]
+    {
+        settings.IsCompacted
+            ? "A compacted topic cannot be tiered: remote.storage.enable=true needs cleanup.policy=delete. "
+                + $"To keep a copy of it in the store, set {SnapshotKey}=true."
+            : null,
+        WhyRefused("ms", settings.LocalRetentionMs, settings.RetentionMs, settings.IsRemoteCopyDisabled),
+        WhyRefused("bytes", settings.LocalRetentionBytes, settings.RetentionBytes, settings.IsRemoteCopyDisabled),
+    }.OfType<string>();
 
     private static string? WhyRefused(string unit, long local, long total, bool isCopyDisabled) =>
         total >= 0 && (local < 0 || local > total)
@@ -40,5 +45,5 @@ public static class TieringRules
         : null;
 
     private static bool IsOn(IReadOnlyDictionary<string, string> values, string key) =>
-        bool.TryParse(values.GetValueOrDefault(key), out var isOn) && isOn;
+        JavaText.IsTrue(values.GetValueOrDefault(key));
 }

@@ -1,5 +1,5 @@
-using System.Collections.Frozen;
 using System.Globalization;
+using FastLog.Configs.Stored;
 
 namespace FastLog.Configs;
 
@@ -7,7 +7,8 @@ namespace FastLog.Configs;
 public sealed class TopicConfig
 {
     private readonly BrokerConfigValues _broker;
-    private readonly FrozenDictionary<string, string> _overrides;
+    private readonly IReadOnlyDictionary<string, string> _overrides;
+    private readonly Dictionary<string, string> _standIns;
 
     /// <summary>Lays a topic's own values over the broker's; keys that nobody knows are left out.</summary>
     /// <param name="broker">The broker's values.</param>
@@ -16,24 +17,27 @@ public sealed class TopicConfig
     /// A value is of another type or not allowed; call <see cref="Validate(string, string?)"/> before storing one.
     /// </exception>
     public TopicConfig(BrokerConfigValues broker, IReadOnlyDictionary<string, string> overrides)
+        : this(broker, OwnValuesOf(overrides))
     {
-        _broker = broker;
-        var known = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach ((var name, var value) in overrides)
         {
-            if (TopicConfigDefinitions.TryGet(name, out var definition))
-            {
-                definition.Parse(value);
-                known[name] = value;
-            }
+            TopicConfigDefinitions.Catalog.Find(name)?.Parse(value);
         }
+    }
 
-        _overrides = known.ToFrozenDictionary(StringComparer.Ordinal);
+    private TopicConfig(BrokerConfigValues broker, StoredValues own)
+    {
+        (_broker, _overrides, Unusable) = (broker, own.Usable, own.Unusable);
+        _standIns = StandIn.ValuesFor(
+            own.Unusable.Concat(broker.Missed.Where(one => !_overrides.ContainsKey(StandIn.TopicKeyOf(one.Name)))));
         Settings = ReadSettings();
     }
 
     /// <summary>The typed values.</summary>
     public TopicSettings Settings { get; }
+
+    /// <summary>The topic's own values that are not in force.</summary>
+    internal IReadOnlyList<UnusableConfig> Unusable { get; }
 
     /// <summary>Decides whether a topic may set a key to a value.</summary>
     /// <returns>Null when it may, otherwise the reason to send with INVALID_CONFIG.</returns>
@@ -64,23 +68,73 @@ public sealed class TopicConfig
             }
         }
 
-        var values = overrides.ToDictionary(pair => pair.Key, pair => pair.Value!);
-        var settings = new TopicConfig(broker, values).Settings;
-        return settings.CompactionLagMsMin > settings.CompactionLagMsMax
-            ? string.Create(
-                CultureInfo.InvariantCulture,
-                $"min.compaction.lag.ms ({settings.CompactionLagMsMin}) is greater than " +
-                $"max.compaction.lag.ms ({settings.CompactionLagMsMax})")
-            : TieringRules.AsksForSnapshots(values) && !settings.IsCompacted
-                ? $"{TieringRules.SnapshotKey}=true needs compact in cleanup.policy. For a topic that is not "
-                    + "compacted, use remote.storage.enable=true instead."
-            : TieringRules.IsAskedBy(values) ? TieringRules.WhyRefused(settings)
-            : null;
+        return OfStored(broker, overrides.ToDictionary(pair => pair.Key, pair => pair.Value!)).Conflicts()
+            .FirstOrDefault();
     }
 
     /// <summary>The effective value of a key, with the key and the place it comes from.</summary>
     /// <exception cref="InvalidOperationException">No topic configuration is named so.</exception>
-    public ConfigSynonym Get(string name)
+    public ConfigSynonym Get(string name) => _standIns.TryGetValue(name, out var safe) && !_overrides.ContainsKey(name)
+        ? GetUsable(name) with { Value = safe }
+        : GetUsable(name);
+
+    /// <summary>Every place that has a value for the key, the strongest first, as DescribeConfigs lists them.</summary>
+    public IReadOnlyList<ConfigSynonym> SynonymsOf(string name)
+    {
+        var brokerKey = TopicConfigDefinitions.Catalog[name].BrokerKey;
+        var fromBroker = brokerKey is null ? [] : _broker.SynonymsOf(brokerKey);
+        return _overrides.ContainsKey(name) ? [Get(name), .. fromBroker] : fromBroker;
+    }
+
+    /// <summary>The configuration of a topic that exists. No value makes this fail: see <see cref="StandIn"/>.
+    /// </summary>
+    internal static TopicConfig OfStored(BrokerConfigValues broker, IReadOnlyDictionary<string, string> stored) =>
+        new(broker, OwnValuesOf(stored));
+
+    /// <summary>Judges each of a topic's own values.</summary>
+    internal static StoredValues OwnValuesOf(IReadOnlyDictionary<string, string> stored) =>
+        new(TopicConfigDefinitions.Catalog, stored, ConfigSource.Topic);
+
+    /// <summary>Null when a topic's own values may change so. What was wrong before is no reason against it.</summary>
+    internal static string? WhyNotChanged(
+        BrokerConfigValues broker,
+        IReadOnlyDictionary<string, string> before,
+        IReadOnlyDictionary<string, string> after)
+    {
+        var now = OfStored(broker, before);
+        return StoredValues.OnlyDeletes(now.Unusable, before, after)
+            ? null
+            : StoredValues.Changed(before, after).Select(pair => Validate(pair.Key, pair.Value)).OfType<string>()
+                .Concat(OfStored(broker, after).Conflicts().Except(now.Conflicts()))
+                .FirstOrDefault();
+    }
+
+    /// <summary>The rules that its values break together.</summary>
+    private IEnumerable<string> Conflicts()
+    {
+        var (lagMsMin, lagMsMax) = (UsableLong("min.compaction.lag.ms"), UsableLong("max.compaction.lag.ms"));
+        if (lagMsMin > lagMsMax)
+        {
+            yield return string.Create(
+                CultureInfo.InvariantCulture,
+                $"min.compaction.lag.ms ({lagMsMin}) is greater than max.compaction.lag.ms ({lagMsMax})");
+        }
+
+        if (TieringRules.AsksForSnapshots(_overrides) && !Settings.IsCompacted)
+        {
+            yield return $"{TieringRules.SnapshotKey}=true needs compact in cleanup.policy. For a topic that is not "
+                + "compacted, use remote.storage.enable=true instead.";
+        }
+
+        foreach (var reason in TieringRules.IsAskedBy(_overrides) ? TieringRules.WhyRefused(Settings) : [])
+        {
+            yield return reason;
+        }
+
+        long UsableLong(string name) => (long)TopicConfigDefinitions.Catalog[name].Parse(GetUsable(name).Value!);
+    }
+
+    private ConfigSynonym GetUsable(string name)
     {
         var definition = TopicConfigDefinitions.Catalog[name];
         if (_overrides.TryGetValue(name, out var own))
@@ -92,14 +146,6 @@ public sealed class TopicConfig
         return fromBroker.Value is { } value
             ? fromBroker with { Value = definition.Normalize(BrokerDuration.InMs(fromBroker.Name, value)) }
             : new ConfigSynonym(name, definition.Default, ConfigSource.Default);
-    }
-
-    /// <summary>Every place that has a value for the key, the strongest first, as DescribeConfigs lists them.</summary>
-    public IReadOnlyList<ConfigSynonym> SynonymsOf(string name)
-    {
-        var brokerKey = TopicConfigDefinitions.Catalog[name].BrokerKey;
-        var fromBroker = brokerKey is null ? [] : _broker.SynonymsOf(brokerKey);
-        return _overrides.ContainsKey(name) ? [Get(name), .. fromBroker] : fromBroker;
     }
 
     private TopicSettings ReadSettings() => new()
@@ -135,13 +181,14 @@ public sealed class TopicConfig
         InsyncReplicasMin = Int("min.insync.replicas"),
         LeaderThrottledReplicas = ThrottledReplicaList.Parse(List("leader.replication.throttled.replicas")),
         FollowerThrottledReplicas = ThrottledReplicaList.Parse(List("follower.replication.throttled.replicas")),
-        SchemaValidation = SchemaValidation.Of(_overrides),
+        SchemaValidation = SchemaValidation.Of(_standIns.UnionBy(_overrides, pair => pair.Key).ToDictionary()),
         IsUncleanElectionEnabled = Flag("unclean.leader.election.enable"),
     };
 
     private object Read(string name)
     {
-        var value = Get(name).Value ?? throw new InvalidOperationException($"{name} has neither value nor default.");
+        var value = _standIns.GetValueOrDefault(name) ?? GetUsable(name).Value
+            ?? throw new InvalidOperationException($"{name} has neither value nor default.");
         return TopicConfigDefinitions.Catalog[name].Parse(value);
     }
 

@@ -217,9 +217,9 @@ public sealed class BrokerConfigTests
     }
 
     [Theory]
-    [InlineData("max.connections.per.ip.overrides=gateway:5", "max.connections.per.ip.overrides: 'gateway:5' is not allowed (expected address:count, the address an IP address)")]
-    [InlineData("max.connections.per.ip.overrides=10.0.0.7", "max.connections.per.ip.overrides: '10.0.0.7' is not allowed (expected address:count, the address an IP address)")]
-    [InlineData("max.connections.per.ip.overrides=10.0.0.7:-1", "max.connections.per.ip.overrides: '10.0.0.7:-1' is not allowed (expected address:count, the address an IP address)")]
+    [InlineData("max.connections.per.ip.overrides=10.0.0.999:5", "max.connections.per.ip.overrides: '10.0.0.999:5' is not allowed (expected address:count or host:count)")]
+    [InlineData("max.connections.per.ip.overrides=10.0.0.7", "max.connections.per.ip.overrides: '10.0.0.7' is not allowed (expected address:count or host:count)")]
+    [InlineData("max.connections.per.ip.overrides=10.0.0.7:many", "max.connections.per.ip.overrides: '10.0.0.7:many' is not allowed (expected address:count or host:count)")]
     [InlineData("max.connections.per.ip=0", "max.connections.per.ip: '0' is not allowed (expected 1 or more, or addresses in max.connections.per.ip.overrides)")]
     public void A_limit_that_cannot_be_kept_is_one_clear_line(string text, string expected) => Assert.Equal(expected, Refusal(text));
 }

@@ -28,6 +28,7 @@ public sealed class ConfigDefinitionTests
             "auto.balance.plan",
             "auto.balance.throttle.bytes.per.second",
             "cluster.id",
+            "fastlog.allow.unusable.configs",
             "fastlog.client.racks",
             "fastlog.leaders.preference",
             "fastlog.remote.storage.azure.account.key",

@@ -46,7 +46,7 @@ public sealed class RandomPropertiesTests
     }
 
     [Fact]
-    public void Random_values_of_a_topic_are_allowed_exactly_when_they_can_be_used()
+    public void Random_values_of_a_topic_are_allowed_exactly_when_kafka_and_fastlog_can_use_them()
     {
         int seed = TestSeed.Value;
         var random = new Random(seed);
@@ -58,7 +58,10 @@ public sealed class RandomPropertiesTests
             bool isAllowed = TopicConfig.Validate(name, value) is null;
             Exception? thrown = Record.Exception(() => new TopicConfig(BrokerConfigValues.Defaults, own));
 
-            Assert.True(isAllowed ? thrown is null : thrown is ConfigException, $"seed {seed}, round {i}: {name}={value}: {thrown}");
+            // Earlier releases stored values with spaces that Java does not trim, and those can still be read.
+            bool isUsable = isAllowed || (value.Contains('\u2028') && TopicConfig.Validate(name, Spelling.JavaText.Trim(value)) is null);
+
+            Assert.True(isUsable ? thrown is null : thrown is ConfigException, $"seed {seed}, round {i}: {name}={value}: {thrown}");
         }
     }
 

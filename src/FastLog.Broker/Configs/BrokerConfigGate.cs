@@ -21,13 +21,6 @@ namespace FastLog.Broker.Configs;
 internal sealed class BrokerConfigGate(
     ClusterNode node, ListenerChannels channels, Func<RequestContext, IRequest, ValueTask<IResponse>> askController)
 {
-    // No file has a say in these, and a move sets them on brokers that may be down.
-    private static readonly string[] KeysOfMoves =
-    [
-        "leader.replication.throttled.rate", "follower.replication.throttled.rate",
-        "replica.alter.log.dirs.io.max.bytes.per.second",
-    ];
-
     /// <summary>Whether other brokers' keys pass unjudged: the way over a controller is for a broker that is down.
     /// </summary>
     public bool PassesOtherBrokers { get; init; }
@@ -97,8 +90,9 @@ internal sealed class BrokerConfigGate(
         }
     }
 
+    // No file has a say in a throttle, and a move sets it on brokers that may be down.
     private static bool NeedsNoFile(ConfigOperation operation) =>
-        operation.Kind == ConfigOperationKind.Delete || KeysOfMoves.Contains(operation.Name)
+        operation.Kind == ConfigOperationKind.Delete || ReplicationConfig.ThrottleKeys.Contains(operation.Name)
         || (operation.Name == BalanceConfig.CordonKey && !Cordons.HasPaths(operation.Value));
 
     /// <summary>What this node says to a change, and all that the resource has after it; null for another node's.

@@ -2,6 +2,7 @@ using System.Globalization;
 using FastLog.Broker.Loggers;
 using FastLog.Broker.Requests;
 using FastLog.Configs;
+using FastLog.Configs.Stored;
 using FastLog.Metadata.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
@@ -16,6 +17,8 @@ namespace FastLog.Broker.Configs;
 internal sealed class DescribeConfigsHandler(IBrokerView broker, LiveBrokerConfig config, LoggerConfigs loggers)
     : RequestHandler<DescribeConfigsRequest, DescribeConfigsResponse>
 {
+    private const short FirstVersionWithDocumentation = 3;
+
     internal override ValueTask<DescribeConfigsResponse> HandleAsync(
         RequestContext context, DescribeConfigsRequest request)
     {
@@ -36,7 +39,7 @@ internal sealed class DescribeConfigsHandler(IBrokerView broker, LiveBrokerConfi
             }
             else
             {
-                Add(result, Describe(image, type, name, NamesIn(resource)), request);
+                Add(result, Describe(image, type, name, NamesIn(resource)), request, context.Version);
             }
         }
 
@@ -84,7 +87,8 @@ internal sealed class DescribeConfigsHandler(IBrokerView broker, LiveBrokerConfi
     private static void Add(
         DescribeConfigsResponse.DescribeConfigsResult result,
         IEnumerable<ConfigEntry> entries,
-        DescribeConfigsRequest request)
+        DescribeConfigsRequest request,
+        short version)
     {
         foreach (var entry in entries)
         {
@@ -95,7 +99,9 @@ internal sealed class DescribeConfigsHandler(IBrokerView broker, LiveBrokerConfi
             config.ConfigSource = (sbyte)entry.Source;
             config.IsSensitive = entry.IsSensitive;
             config.ConfigType = (sbyte)entry.Type;
-            config.Documentation = request.IncludeDocumentation ? entry.Documentation : null;
+            var hasProblem = version >= FirstVersionWithDocumentation
+                && UnusableConfig.ProblemIn(entry.Documentation) is not null;
+            config.Documentation = request.IncludeDocumentation || hasProblem ? entry.Documentation : null;
             if (request.IncludeSynonyms)
             {
                 foreach (var synonym in entry.Synonyms)

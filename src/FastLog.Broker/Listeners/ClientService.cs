@@ -1,3 +1,4 @@
+using System.Net;
 using FastLog.Broker.Authentication;
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Configs;
@@ -31,6 +32,7 @@ namespace FastLog.Broker.Listeners;
 internal sealed class ClientService : NodeService, IAsyncDisposable
 {
     private readonly CancellationTokenSource _stopping = new();
+    private readonly LimitedHosts _hosts;
 
     /// <summary>Wires the parts; nothing is open before <see cref="StartAsync"/>.</summary>
     /// <param name="node">The node, which is started.</param>
@@ -111,8 +113,17 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
         node.WhileRivalled(() => ReplacedCoordinatorNotice.Tell(Coordinators, Listener.Sockets.Connections));
         var notice = new SilentLeaderNotice(node.NodeId, () => node.Ailments, () => Listener.Sockets.Connections, time);
         node.Metadata.Published += delta => _ = notice.FollowAsync(delta);
+        _hosts = new LimitedHosts(
+            () => node.Config.ConnectionsPerHostMaxOverrides.Keys.Concat(Quotas.In(node.Image).Hosts),
+            Dns.GetHostAddressesAsync,
+            time);
+        node.Metadata.Published += _ => _hosts.Follow();
+        node.FindHostProblems = _hosts.FindProblems;
         Listener.Sockets.FindConnectionLimits = () => LimitsFrom(node.Config);
-        Listener.Sockets.Rates = new ConnectionRates(() => node.Config, () => Quotas.In(node.Image), time);
+        Listener.Sockets.Rates = new ConnectionRates(() => node.Config, () => Quotas.In(node.Image), time)
+        {
+            NamesOf = _hosts.NamesOf,
+        };
     }
 
     /// <summary>The configuration that the node started with.</summary>
@@ -176,11 +187,19 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
         Wheel.Run();
         // Who connects finds a coordinator that loads, not none.
         await Coordinators.Followed.ConfigureAwait(false);
+        await FollowHostsAsync().ConfigureAwait(false);
         Listener.Open();
         if (Config.AdvertisedListeners.Any(listener => listener.Port == 0))
         {
             await Node.AdvertiseAsync(Listener.Advertise(Config.AdvertisedListeners)).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Looks up the hosts that limits name, so that the limits hold for the next connection.</summary>
+    public Task FollowHostsAsync()
+    {
+        _hosts.Follow();
+        return _hosts.WhenLookedUpAsync();
     }
 
     /// <summary>Stops taking requests and answers those taken.</summary>
@@ -191,15 +210,16 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
         await _stopping.CancelAsync().ConfigureAwait(false);
         await Coordinators.DisposeAsync().ConfigureAwait(false);
         await Listener.DisposeAsync().ConfigureAwait(false);
+        _hosts.Dispose();
         Wheel.Dispose();
         ProducerIds.Dispose();
     }
 
-    private static ConnectionLimits LimitsFrom(BrokerConfig config) =>
+    private ConnectionLimits LimitsFrom(BrokerConfig config) =>
         new(
             config.ConnectionsMax,
             config.ConnectionsPerIpMax,
-            config.ConnectionsPerIpMaxOverrides,
+            _hosts.Merge(config.ConnectionsPerIpMaxOverrides, config.ConnectionsPerHostMaxOverrides),
             config.Quotas.ListenerConnectionsMax,
             config.NodesListenerName);
 }

@@ -118,7 +118,8 @@ internal sealed class DescribeClusterHandler(IBrokerView view, DescribedNodes en
     {
         var ailments = node.Ailments.Select(ailment => (ailment.NodeId, ailment.Name, ailment.Text))
             .Concat(node.Stalls.Select(stall => (stall.NodeId, stall.Name, stall.Text)))
-            .Concat(node.FindKeyProblems().Select(check => (node.NodeId, check.Name, Text: check.Reason)));
+            .Concat(node.FindKeyProblems().Concat(node.FindConfigProblems())
+                .Select(check => (node.NodeId, check.Name, Text: check.Reason)));
         foreach (var one in ailments)
         {
             var entry = response.Ailments.Add();

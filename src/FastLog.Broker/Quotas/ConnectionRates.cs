@@ -24,6 +24,9 @@ internal sealed class ConnectionRates(Func<BrokerConfig> config, Func<QuotaTable
     private readonly Dictionary<string, QuotaMeter> _listeners =
         config().Listeners.ToDictionary(listener => listener.Name, _ => Meter(config()));
 
+    /// <summary>The host names that quotas may know an address by.</summary>
+    public Func<IPAddress, IEnumerable<string>> NamesOf { get; init; } = _ => [];
+
     public TimeSpan Delay(string listenerName)
     {
         var current = config();
@@ -42,7 +45,7 @@ internal sealed class ConnectionRates(Func<BrokerConfig> config, Func<QuotaTable
 
     public TimeSpan RefusalOf(IPAddress address)
     {
-        if (quotas().FindConnectionRate(address) is not { } perSecond)
+        if (quotas().FindRateOfHost(address, NamesOf(address)) is not { } perSecond)
         {
             return TimeSpan.Zero;
         }

@@ -20,6 +20,11 @@ public static class AilmentCheck
             return SigningKeysCheck.OfStale(text);
         }
 
+        if (name == StoredConfigsCheck.Name)
+        {
+            return StoredConfigsCheck.Of(text);
+        }
+
         if (Stall.FindAdvice(name) is { } advice)
         {
             return HealthCheck.Warning(name, text, advice);

@@ -35,6 +35,7 @@ public sealed record HealthReport(
             .. facts.IsBroker ? Troubles(facts) : [],
             .. CoordinatorHealth.Check(facts.CoordinatorProblems),
             .. facts.KeyProblems,
+            .. facts.ConfigProblems,
             .. facts.TableProblems,
             .. facts.Ailments.Select(ailment => AilmentCheck.Of(ailment.Name, ailment.Text)),
             .. facts.Stalls.Select(stall => AilmentCheck.Of(stall.Name, stall.Text)),

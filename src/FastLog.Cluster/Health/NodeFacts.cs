@@ -53,6 +53,9 @@ public sealed record NodeFacts(
     /// <summary>The issuers of tokens whose keys it lacks or cannot refresh, and why.</summary>
     internal IReadOnlyList<HealthCheck> KeyProblems { get; init; } = [];
 
+    /// <summary>Its stored configs that are not in force.</summary>
+    internal IReadOnlyList<HealthCheck> ConfigProblems { get; init; } = [];
+
     /// <summary>What hinders the Iceberg tables that it writes.</summary>
     internal IReadOnlyList<HealthCheck> TableProblems { get; init; } = [];
 
@@ -78,6 +81,7 @@ public sealed record NodeFacts(
             ControllerSilenceMs = node.Quorum.LeaderSilenceMs,
             CoordinatorProblems = node.Coordinators.FindProblems(),
             KeyProblems = node.FindKeyProblems(),
+            ConfigProblems = node.FindConfigProblems(),
             TableProblems = node.FindTableProblems(),
             Uploads = UploadFacts.Read(node),
             Journal = JournalHealth.Read(node),

@@ -1,5 +1,7 @@
+using FastLog.Cluster.Health;
 using FastLog.Cluster.Node.Lifecycle;
 using FastLog.Configs;
+using FastLog.Metadata.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -83,6 +85,17 @@ internal sealed class BrokerRole : IAsyncDisposable
             throw new IOException(
                 $"topic {tiered.Name} is tiered, so this broker needs {TieringConfig.UrlKey}, "
                 + "set to the same value as on the other brokers");
+        }
+
+        if (StoredBrokerConfig.WhyNotStart(_parts.Config.In(Image)) is { } reason)
+        {
+            throw new IOException(reason);
+        }
+
+        // The broker's own are logged whenever they change.
+        foreach (var problem in StoredConfigsCheck.ProblemsOf(UnusableConfigs.OfOthers(Image)))
+        {
+            _logger.LogWarning("Ignoring a config in the metadata: {Fault}", problem);
         }
 
         foreach (var directory in _parts.Directories.Opened)

@@ -130,6 +130,9 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     /// <summary>Reports missing or old signing keys. Logins are checked above the node, which sets this.</summary>
     internal Func<IReadOnlyList<HealthCheck>> FindKeyProblems { get; set; } = () => [];
 
+    /// <summary>Reports the limits whose host names have no address. The listeners' owner sets this.</summary>
+    internal Func<IEnumerable<string>> FindHostProblems { get; set; } = () => [];
+
     /// <summary>Reports what hinders this broker's Iceberg tables. Their host sets this.</summary>
     internal Func<IReadOnlyList<HealthCheck>> FindTableProblems { get; set; } = () => [];
 
@@ -311,6 +314,10 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
         ArgumentNullException.ThrowIfNull(endPoints);
         return _broker?.AdvertiseAsync(endPoints) ?? Task.CompletedTask;
     }
+
+    /// <summary>Reports the stored configs that are not in force here.</summary>
+    internal IReadOnlyList<HealthCheck> FindConfigProblems() =>
+        [.. StoredConfigsCheck.In(Config, Image), .. FindHostProblems().Select(StoredConfigsCheck.Of)];
 
     /// <summary>Takes the pulse of another node, and gives this node's own.</summary>
     /// <param name="pulse">An encoded NodePulse.</param>

@@ -40,8 +40,8 @@ internal static class LogKeys
             "Number of records after which a log is flushed. FastLog's default of 1 flushes every write before "
             + "acknowledging it, with group commit; Kafka's 9223372036854775807 leaves flushing to the operating "
             + "system.").Used(),
-        LongKey("log.flush.interval.ms", null, AtLeast(0), High, ClusterWide,
-            "Maximum time that a record stays unflushed.").Used(),
+        LongKey("log.flush.interval.ms", null, Any, High, ClusterWide,
+            "Maximum time that a record stays unflushed; a negative value means no limit.").Used(),
         LongKey("log.flush.scheduler.interval.ms", "9223372036854775807", Any, High, ReadOnly,
             "Used as log.flush.interval.ms where that is not set.").Used(),
         IntKey("log.flush.offset.checkpoint.interval.ms", "60000", AtLeast(0), High, ReadOnly,
@@ -86,7 +86,7 @@ internal static class LogKeys
             "FastLog's own: the most that scrubbing reads. It reads only as fast as its period needs.").Used(),
         LongKey("log.retention.bytes", "-1", Any, High, ClusterWide,
             "Retention by size: the oldest segments of a larger partition are deleted; -1 means no limit.").Used(),
-        LongKey("log.retention.ms", null, AtLeastOr(1, -1), High, ClusterWide,
+        LongKey("log.retention.ms", null, TimeOrNoLimit, High, ClusterWide,
             "Retention by time: older segments are deleted; -1 means no limit.").Used(),
         IntKey("log.retention.minutes", null, Any, High, ReadOnly,
             "Retention time in minutes; log.retention.ms overrides it.").Used(),

@@ -54,6 +54,9 @@ internal static class NodeKeys
             "Legacy metrics reporter classes."),
         ListKey("metric.reporters", "org.apache.kafka.common.metrics.JmxReporter", Any, Low, ClusterWide,
             "Metrics reporter classes."),
+        ListKey(Protection.AllowedKey, "", Any, Low, ReadOnly,
+            "FastLog's own: keys whose stored value protects something and cannot be used. The broker starts without "
+            + "that protection, so that the value can be deleted.").Used(),
         TextKey("logger.format", "text", OneOf("text", "json"), Low, ReadOnly,
             "FastLog's own: whether the node logs lines as Kafka does, or one JSON object a line.").Used(),
         BooleanKey("metrics.kafka.names.enable", "false", Low, ReadOnly,

@@ -58,11 +58,11 @@ internal static class ReplicationKeys
             "Samples kept for replication quotas.").Used(),
         IntKey("replication.quota.window.size.seconds", "1", AtLeast(1), Low, ReadOnly,
             "Length of one quota sample, in seconds.").Used(),
-        LongKey("follower.replication.throttled.rate", "9223372036854775807", Any, Internal, PerBroker,
+        LongKey("follower.replication.throttled.rate", "9223372036854775807", Any, Internal, ClusterWide,
             "Maximum bytes per second that throttled follower replicas fetch.").Used(),
-        LongKey("leader.replication.throttled.rate", "9223372036854775807", Any, Internal, PerBroker,
+        LongKey("leader.replication.throttled.rate", "9223372036854775807", Any, Internal, ClusterWide,
             "Maximum bytes per second that throttled leader replicas send.").Used(),
-        LongKey("replica.alter.log.dirs.io.max.bytes.per.second", "9223372036854775807", Any, Internal, PerBroker,
+        LongKey("replica.alter.log.dirs.io.max.bytes.per.second", "9223372036854775807", Any, Internal, ClusterWide,
             "Maximum bytes per second for moving replicas between log directories.").Used(),
     ];
 }

@@ -38,7 +38,7 @@ internal static class SocketKeys
             "Maximum number of connections from one IP address; any further one is "
             + "closed.").Used().Protecting(Unlimited),
         TextKey("max.connections.per.ip.overrides", "", Any, Medium, ClusterWide,
-            "Connection limits for individual IP addresses: address:count, separated by "
+            "Connection limits for individual IP addresses or host names: address:count, separated by "
             + "commas.").Used().Protecting(Unlimited),
         IntKey("max.connection.creation.rate", "2147483647", AtLeast(0), Medium, ClusterWide,
             "Maximum new connections per second; further ones wait.").UsedByListener().Protecting(Unlimited),

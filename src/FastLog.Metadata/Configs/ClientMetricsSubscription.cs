@@ -14,17 +14,16 @@ public sealed record ClientMetricsSubscription(
     /// <summary>How often clients ask again that nobody wants to know anything of.</summary>
     public const int IntervalMsDefault = 300_000;
 
-    /// <summary>The subscriptions of a cluster, by name. Values that cannot be used, which this broker would not have
-    /// stored, make a subscription that no client matches.</summary>
+    /// <summary>The subscriptions of a cluster, by name. No client matches a pattern that cannot be used.</summary>
     public static IReadOnlyList<ClientMetricsSubscription> All(MetadataImage image)
     {
         ArgumentNullException.ThrowIfNull(image);
         return
         [
             .. image.Configs
-                .Where(pair => pair.Key.Type == ConfigResourceType.ClientMetrics && ClientMetricsConfig.Validate(pair.Value) is null)
+                .Where(pair => pair.Key.Type == ConfigResourceType.ClientMetrics)
                 .OrderBy(pair => pair.Key.Name, StringComparer.Ordinal)
-                .Select(pair => From(pair.Key.Name, pair.Value)),
+                .Select(pair => From(pair.Key.Name, ClientMetricsConfig.OwnValuesOf(pair.Value).InForce())),
         ];
     }
 
@@ -42,11 +41,11 @@ public sealed record ClientMetricsSubscription(
         return true;
     }
 
-    private static ClientMetricsSubscription From(string name, IReadOnlyDictionary<string, string> values) => new(
+    private static ClientMetricsSubscription From(string name, Dictionary<string, string> values) => new(
         name,
         ClientMetricsConfig.Words(values.GetValueOrDefault("metrics", "")),
         values.TryGetValue("interval.ms", out string? interval)
             ? (int)(long)ClientMetricsConfig.Catalog["interval.ms"].Parse(interval)
             : IntervalMsDefault,
-        [.. ClientMetricsConfig.Words(values.GetValueOrDefault("match", "")).Select(ClientMatch.TryParse).OfType<ClientMatch>()]);
+        ClientMetricsConfig.MatchesOf(values.GetValueOrDefault("match", "")));
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using FastLog.Configs;
+using FastLog.Configs.Stored;
 using FastLog.Protocol;
 using FastLog.Security.Properties;
 
@@ -23,7 +24,11 @@ internal static class DynamicBrokerRules
     {
         if (!BrokerConfigDefinitions.TryGet(name, out var definition))
         {
-            return new Refusal(ErrorCode.InvalidConfig, $"Unknown broker config name: {Quoted.Plain(name)}");
+            // Kafka stores any key, for its plug-ins. A slip in a key of retention would cost records in silence.
+            return TopicConfigDefinitions.TryGet(name, out _)
+                || BrokerConfigDefinitions.Catalog.Nearest(name) is not null
+                ? new Refusal(ErrorCode.InvalidConfig, $"Unknown broker config name: {Quoted.Plain(name)}")
+                : null;
         }
 
         if (definition.UpdateMode == ConfigUpdateMode.ReadOnly)
@@ -78,12 +83,47 @@ internal static class DynamicBrokerRules
         return null;
     }
 
-    /// <summary>The values that can be used, each looked at alone.</summary>
-    public static IReadOnlyDictionary<string, string> Usable(IReadOnlyDictionary<string, string> values) =>
-        values.All(IsUsable) ? values : values.Where(IsUsable).ToDictionary(StringComparer.Ordinal);
+    /// <summary>Null unless a change leaves values together with which Kafka would apply no stored value at all.
+    /// </summary>
+    public static Refusal? CheckReadBack(BrokerConfig before, BrokerConfig after) =>
+        ConflictsInKafka(after).Except(ConflictsInKafka(before)).FirstOrDefault() is { } reason
+            ? new Refusal(ErrorCode.InvalidConfig, reason)
+            : null;
 
-    private static bool IsUsable(KeyValuePair<string, string> pair) =>
-        Check(pair.Key, pair.Value, isForAll: false) is null;
+    /// <summary>Null when a stored value can be used, looked at alone; otherwise the reason.</summary>
+    public static string? WhyUnusable(string name, string value, bool isForAll) =>
+        BrokerConfigDefinitions.Find(name) is not { } key ? UnusableConfig.UnknownKey
+        : key.UpdateMode == ConfigUpdateMode.ReadOnly ? "the key can be set only in the properties file"
+        : key.UpdateMode == ConfigUpdateMode.PerBroker && isForAll ? "the key can be set only for one broker"
+        : !key.TryParse(value, out _, out var fault) ? fault!.Reason
+        : Protection.WhyRefused(name, value) is not null ? "FastLog does not support the key"
+        : null;
+
+    private static IEnumerable<string> ConflictsInKafka(BrokerConfig config)
+    {
+        const string BufferKey = "log.cleaner.dedupe.buffer.size";
+        var topics = config.TopicDefaults;
+        (string Unit, long Local, long Total)[] retentions =
+        [
+            ("ms", topics.LocalRetentionMs, topics.RetentionMs),
+            ("bytes", topics.LocalRetentionBytes, topics.RetentionBytes),
+        ];
+        foreach (var (unit, local, total) in retentions)
+        {
+            if (total >= 0 && (local < 0 || local > total))
+            {
+                yield return $"log.local.retention.{unit} ({Text(local)}) must not keep more than "
+                    + $"log.retention.{unit} ({Text(total)}).";
+            }
+        }
+
+        var (bytes, threads) = (config.Cleaner.DedupeBufferBytes, Math.Max(config.Cleaner.ThreadsCount, 1));
+        if (config.Values.Get(BufferKey).Source is ConfigSource.DynamicBroker or ConfigSource.DynamicDefaultBroker
+            && bytes / threads <= 1024 * 1024)
+        {
+            yield return $"{BufferKey} ({Text(bytes)}) must be more than 1 MiB for each of {Text(threads)} thread(s).";
+        }
+    }
 
     private static long Number(BrokerConfigValues values, string name) =>
         (long)BrokerConfigDefinitions.Catalog[name].Parse(values.Get(name).Value!);

@@ -26,8 +26,8 @@ public sealed class LiveBrokerConfig(BrokerConfig atStart)
         ConfigResourceType.Broker, atStart.NodeId.ToString(System.Globalization.CultureInfo.InvariantCulture));
 
     /// <summary>
-    /// The broker's configuration. Values in the metadata that cannot be used, which this broker would not have stored,
-    /// are left out: see <see cref="FaultsIn"/>.
+    /// The broker's configuration. A value in the metadata that cannot be used is left out, and affects no other
+    /// key: see <see cref="FaultsIn"/>.
     /// </summary>
     public BrokerConfig In(MetadataImage image)
     {
@@ -39,7 +39,7 @@ public sealed class LiveBrokerConfig(BrokerConfig atStart)
         if (!ReferenceEquals(last.ForAll, forAll) || !ReferenceEquals(last.ForThis, forThis)
             || !ReferenceEquals(last.Given, given))
         {
-            last = new Remembered(given, forAll, forThis, Build(given, forAll, forThis));
+            last = new Remembered(given, forAll, forThis, StoredBrokerConfig.Read(given, forAll, forThis));
             Volatile.Write(ref _last, last);
         }
 
@@ -50,7 +50,7 @@ public sealed class LiveBrokerConfig(BrokerConfig atStart)
     public BrokerConfig WithOwn(MetadataImage image, IReadOnlyDictionary<string, string> values)
     {
         ArgumentNullException.ThrowIfNull(image);
-        return Build(Given, image.FindConfigs(ConfigResource.AllBrokers), values);
+        return StoredBrokerConfig.Read(Given, image.FindConfigs(ConfigResource.AllBrokers), values);
     }
 
     /// <summary>
@@ -71,7 +71,7 @@ public sealed class LiveBrokerConfig(BrokerConfig atStart)
 
     /// <summary>The effective configuration of a topic with these own values.</summary>
     public TopicConfig TopicIn(MetadataImage image, IReadOnlyDictionary<string, string> overrides) =>
-        new(In(image).Values, overrides);
+        TopicConfig.OfStored(In(image).Values, overrides);
 
     /// <summary>The typed configuration of a topic with these own values.</summary>
     public TopicSettings TopicSettingsIn(MetadataImage image, IReadOnlyDictionary<string, string> overrides)
@@ -105,39 +105,8 @@ public sealed class LiveBrokerConfig(BrokerConfig atStart)
             In(image).Values, image.FindConfigs(new ConfigResource(ConfigResourceType.Group, groupId)));
 
     /// <summary>Why values in the metadata are left out, one line each.</summary>
-    public IReadOnlyList<string> FaultsIn(MetadataImage image)
-    {
-        ArgumentNullException.ThrowIfNull(image);
-        var forAll = image.FindConfigs(ConfigResource.AllBrokers);
-        var forThis = image.FindConfigs(ThisBroker);
-        List<string> faults =
-        [
-            .. forAll.Concat(forThis).Select(pair => DynamicBrokerRules.Check(pair.Key, pair.Value, isForAll: false)?.Message).OfType<string>(),
-        ];
-        try
-        {
-            Given.WithDynamic(DynamicBrokerRules.Usable(forAll), DynamicBrokerRules.Usable(forThis));
-        }
-        catch (ConfigException exception)
-        {
-            faults.Add(exception.Message);
-        }
-
-        return faults;
-    }
-
-    private static BrokerConfig Build(
-        BrokerConfig given, IReadOnlyDictionary<string, string> forAll, IReadOnlyDictionary<string, string> forThis)
-    {
-        try
-        {
-            return given.WithDynamic(DynamicBrokerRules.Usable(forAll), DynamicBrokerRules.Usable(forThis));
-        }
-        catch (ConfigException)
-        {
-            return given;
-        }
-    }
+    public IReadOnlyList<string> FaultsIn(MetadataImage image) =>
+        [.. In(image).Values.Unusable.Select(one => one.ToString())];
 
     private sealed record Remembered(
         BrokerConfig Given,

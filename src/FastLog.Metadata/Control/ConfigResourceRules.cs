@@ -1,5 +1,7 @@
 using System.Globalization;
+using System.Text;
 using FastLog.Configs;
+using FastLog.Configs.Stored;
 using FastLog.Metadata.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
@@ -33,22 +35,26 @@ internal sealed class ConfigResourceRules(LiveBrokerConfig config, MetadataImage
         _ => Invalid($"Unknown resource type {(sbyte)resource.Type}"),
     };
 
-    /// <summary>Null when it may have these values and no others. A topic has to exist by then.</summary>
+    /// <summary>Null when it may change to these values and no others. A topic has to exist by then.</summary>
     public Refusal? CheckValues(IReadOnlyDictionary<string, string> values)
     {
+        // No request carries such a value, but appending to a list can make one.
+        if (values.FirstOrDefault(pair => Encoding.UTF8.GetByteCount(pair.Value) > short.MaxValue).Key is { } tooLong)
+        {
+            return new Refusal(
+                ErrorCode.InvalidConfig, $"The value of {tooLong} would be longer than {short.MaxValue} bytes.");
+        }
         if (resource.Type == ConfigResourceType.Broker)
         {
             return CheckStoreClaim(values) ?? CheckBroker(values);
         }
         var reason = resource.Type switch
         {
-            ConfigResourceType.Topic => TopicConfig.Validate(
-                config.In(image).Values,
-                values.ToDictionary(pair => pair.Key, pair => (string?)pair.Value, StringComparer.Ordinal))
+            ConfigResourceType.Topic => TopicConfig.WhyNotChanged(config.In(image).Values, Current, values)
                 ?? (SchemaValidation.IsAskedBy(Current) ? null : WhyNoSchemaValidation(image, values))
                 ?? ControllerState.WhyNoTiering(image, resource.Name, values),
-            ConfigResourceType.Group => GroupConfig.Validate(config.In(image).Values, values),
-            _ => ClientMetricsConfig.Validate(values),
+            ConfigResourceType.Group => GroupConfig.WhyNotChanged(config.In(image).Values, Current, values),
+            _ => ClientMetricsConfig.Validate(StoredValues.Changed(Current, values).ToDictionary()),
         };
         if (reason is not null)
         {
@@ -80,7 +86,8 @@ internal sealed class ConfigResourceRules(LiveBrokerConfig config, MetadataImage
         {
             return Invalid($"Node id must be an integer, but it is: {resource.Name}");
         }
-        return image.FindBroker(id) is not null
+        // What is stored for a broker that is gone can still be deleted.
+        return image.FindBroker(id) is not null || Current.Count > 0
             ? null
             : Invalid($"Unexpected broker id, expected {config.ThisBroker.Name}, but received {resource.Name}");
     }
@@ -98,9 +105,7 @@ internal sealed class ConfigResourceRules(LiveBrokerConfig config, MetadataImage
     private Refusal? CheckBroker(IReadOnlyDictionary<string, string> values)
     {
         var isForAll = resource == ConfigResource.AllBrokers;
-        // What is stored unchanged may come from a version that allowed it; it must not keep all else from being
-        // changed.
-        foreach (var (name, value) in values.Where(pair => Current.GetValueOrDefault(pair.Key) != pair.Value))
+        foreach (var (name, value) in StoredValues.Changed(Current, values))
         {
             if (DynamicBrokerRules.CheckChange(name, value, isForAll) is { } refusal)
             {
@@ -125,19 +130,29 @@ internal sealed class ConfigResourceRules(LiveBrokerConfig config, MetadataImage
         {
             return null;
         }
-        try
+        var before = config.In(image);
+        var source = isForAll ? ConfigSource.DynamicDefaultBroker : ConfigSource.DynamicBroker;
+        if (StoredValues.OnlyDeletes(before.Values.Unusable.Where(one => one.Source == source), Current, values))
         {
-            var forAll = DynamicBrokerRules.Usable(image.FindConfigs(ConfigResource.AllBrokers));
-            var own = DynamicBrokerRules.Usable(image.FindConfigs(config.ThisBroker));
-            var before = config.Given.WithDynamic(forAll, own);
-            var after = isForAll ? config.Given.WithDynamic(values, own) : config.Given.WithDynamic(forAll, values);
-            // A node that is only a controller does not have the brokers' counts of threads to step from.
-            return isForAll && !before.IsBroker ? null : DynamicBrokerRules.CheckSteps(before.Values, after.Values);
+            return null;
         }
-        catch (ConfigException exception)
+        var after = isForAll
+            ? StoredBrokerConfig.Read(config.Given, values, image.FindConfigs(config.ThisBroker))
+            : config.WithOwn(image, values);
+        var broken = after.Values.Unusable
+            .ExceptBy(before.Values.Unusable.Select(Identity), Identity)
+            .FirstOrDefault(one => one.Reason != UnusableConfig.UnknownKey);
+        if (broken is not null)
         {
-            return new Refusal(ErrorCode.InvalidConfig, exception.Message);
+            return new Refusal(ErrorCode.InvalidConfig, $"{broken.Name}: {broken.Reason}");
         }
+        // A node that is only a controller does not have the brokers' files, and so their counts of threads.
+        return isForAll && !before.IsBroker
+            ? null
+            : DynamicBrokerRules.CheckSteps(before.Values, after.Values)
+                ?? DynamicBrokerRules.CheckReadBack(before, after);
+
+        static (ConfigSource, string, string) Identity(UnusableConfig one) => (one.Source, one.Name, one.Value);
     }
 
     private Refusal? NotEmpty(string otherwise) => resource.Name.Length == 0 ? Invalid(otherwise) : null;

@@ -117,7 +117,8 @@ public sealed partial class ControllerState
     private static Refusal? CheckMinIsr(
         MetadataImage image, ConfigResource resource, Dictionary<string, string> values) =>
         resource is { Type: ConfigResourceType.Broker, Name.Length: > 0 }
-        && values.ContainsKey(PartitionRules.MinIsrName)
+        && values.TryGetValue(PartitionRules.MinIsrName, out var min)
+        && min != image.FindConfigs(resource).GetValueOrDefault(PartitionRules.MinIsrName)
         && image.Features.GetValueOrDefault(FeatureLevels.EligibleLeaderReplicasVersion) > 0
             ? new Refusal(
                 ErrorCode.InvalidConfig,

@@ -1,4 +1,5 @@
 using System.Net;
+using FastLog.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -28,7 +29,7 @@ public sealed partial class ControllerState
         {
             var reason = QuotaEntity.TryRead(alteration.Entity, out var entity)
                 ?? (seen.Add(entity) ? null : "Each entity must appear at most once.")
-                ?? CheckAddress(entity)
+                ?? (alteration.Operations.Any(one => one.Value is not null) ? CheckAddress(entity) : null)
                 ?? CheckOperations(entity, alteration.Operations);
             var refusal = reason is not null ? new Refusal(ErrorCode.InvalidRequest, reason)
                 : records.Count + alteration.Operations.Count > ConfigsPerRequestMax
@@ -52,11 +53,12 @@ public sealed partial class ControllerState
         return new Decision<IReadOnlyList<QuotaAlterationResult>>(validateOnly ? [] : records, results);
     }
 
-    // Kafka takes names of hosts too. What one stands for may change, and the quota would hold for somebody else.
+    // Brokers look names up, each for itself.
     private static string? CheckAddress(QuotaEntity entity) =>
         entity.Ip is not { Name: { } address } || IPAddress.TryParse(address, out _)
+        || PerIpOverrides.IsHostName(address)
             ? null
-            : $"{address} is not a valid IP address.";
+            : $"{address} is not a valid IP address or host name.";
 
     private static string? CheckOperations(QuotaEntity entity, IReadOnlyList<(string Key, double? Value)> operations)
     {

@@ -1,4 +1,6 @@
 using System.Globalization;
+using FastLog.Configs;
+using FastLog.Configs.Spelling;
 using FastLog.Metadata.Images;
 
 namespace FastLog.Metadata.Control;
@@ -20,14 +22,12 @@ internal sealed class PartitionRules
         // A fenced broker may concern ten thousand topics: only what is needed here is read of their own values.
         var settings = options.Config.In(image).TopicDefaults;
         IsUncleanAllowed = topic.Overrides.TryGetValue("unclean.leader.election.enable", out var isAllowed)
-            ? bool.Parse(isAllowed)
+            ? JavaText.IsTrue(isAllowed)
             : settings.IsUncleanElectionEnabled;
         if (image.Features.GetValueOrDefault(FeatureLevels.EligibleLeaderReplicasVersion) > 0)
         {
             // Only a value in the metadata is the leader's too: its own file may say less than this node's.
-            var shared = topic.Overrides.GetValueOrDefault(MinIsrName)
-                ?? image.FindConfigs(ConfigResource.AllBrokers).GetValueOrDefault(MinIsrName);
-            var min = shared is null ? 1 : int.Parse(shared, CultureInfo.InvariantCulture);
+            var min = TopicInsyncReplicasMin ?? MinIsrIn(image.FindConfigs(ConfigResource.AllBrokers)) ?? 1;
             _minIsrOfEligibleLeaders = Math.Min(min, topic.Partitions[0].Replicas.Length);
         }
     }
@@ -36,8 +36,7 @@ internal sealed class PartitionRules
     public bool IsUncleanAllowed { get; }
 
     /// <summary>The <c>min.insync.replicas</c> that the topic sets itself; null when it has its brokers'.</summary>
-    public int? TopicInsyncReplicasMin =>
-        _topic.Overrides.TryGetValue(MinIsrName, out var min) ? int.Parse(min, CultureInfo.InvariantCulture) : null;
+    public int? TopicInsyncReplicasMin => MinIsrIn(_topic.Overrides);
 
     /// <summary>The election that follows when a partition loses its leader.</summary>
     public PartitionElection Election => IsUncleanAllowed ? PartitionElection.Unclean : PartitionElection.Online;
@@ -53,6 +52,13 @@ internal sealed class PartitionRules
         IsUnsynced = IsUnsynced,
     };
 
+    // A value that cannot be used counts as none, as it does for the leader.
+    private static int? MinIsrIn(IReadOnlyDictionary<string, string> values) =>
+        values.TryGetValue(MinIsrName, out var text)
+        && TopicConfigDefinitions.Catalog[MinIsrName].TryParse(text, out var min, out _)
+            ? (int)(long)min
+            : null;
+
     // A broker that registers again may have another file than the run that crashed, which the image still shows.
     private bool IsUnsynced(BrokerImage broker)
     {
@@ -60,7 +66,7 @@ internal sealed class PartitionRules
         var set = _topic.Overrides.GetValueOrDefault("flush.messages")
             ?? _image.FindConfigs(own).GetValueOrDefault(BrokerFlushName)
             ?? _image.FindConfigs(ConfigResource.AllBrokers).GetValueOrDefault(BrokerFlushName);
-        return long.TryParse(set, CultureInfo.InvariantCulture, out var flushMessages)
+        return set is not null && JavaText.ParseWhole(JavaText.Trim(set)) is { } flushMessages
             ? flushMessages > 1
             : broker.IsUnsyncedByDefault || _image.FindBroker(broker.Id) is { IsUnsyncedByDefault: true };
     }

@@ -30,7 +30,8 @@ public sealed class LiveQuotas
             from record in image.Kept.Values.OfType<ClientQuotaRecord>()
             let entity = EntityOf(record)
             where entity is not null
-            select (entity.Value, record.Key, record.Value));
+            // Kafka stores infinity and NaN, and limits nobody by them. JSON has no such numbers.
+            select (entity.Value, record.Key, double.IsFinite(record.Value) ? record.Value : double.MaxValue));
 
     // Nobody stores another entity; what a later version may have written does not hold here.
     private static QuotaEntity? EntityOf(ClientQuotaRecord record) =>

@@ -19,6 +19,9 @@ public sealed class UnopenedLog(IFileSystem files, Action<ReadOnlySpan<byte>> on
     /// <summary>The last kraft.version that was read; 0 for none.</summary>
     public short KRaftVersion { get; private set; }
 
+    /// <summary>Whether all of a snapshot is read, and not only its head.</summary>
+    internal bool ReadsAll { get; init; }
+
     /// <summary>Reads the head of the newest snapshot, and all records after that snapshot.</summary>
     /// <param name="directory">The log directory that has the metadata log, or may have.</param>
     /// <exception cref="DiskException">A file cannot be read.</exception>
@@ -62,7 +65,7 @@ public sealed class UnopenedLog(IFileSystem files, Action<ReadOnlySpan<byte>> on
         while (batches.MoveNext() && batches.IsCrcValid)
         {
             Read(batches);
-            if (!batches.Header.IsControl)
+            if (!batches.Header.IsControl && !ReadsAll)
             {
                 return;
             }

@@ -18,6 +18,9 @@ public static class QuotaKeys
     /// <summary>Connections a second that come from an address.</summary>
     public const string ConnectionCreationRate = "connection_creation_rate";
 
+    // Kafka overlooks so much of a fraction.
+    private const double FractionMax = 1e-6;
+
     private static readonly string[] OfClients =
         [ConsumerByteRate, ControllerMutationRate, ProducerByteRate, RequestPercentage];
 
@@ -47,7 +50,7 @@ public static class QuotaKeys
             _ => double.MaxValue,
         };
         return value > max ? $"Quota {key} is too large"
-            : max < double.MaxValue && value != Math.Floor(value) ? $"Quota {key} must be a whole number"
+            : max < double.MaxValue && value % 1 > FractionMax ? $"Quota {key} must be a whole number"
             : null;
     }
 }

@@ -13,6 +13,7 @@ public sealed class QuotaTable
 {
     private readonly Dictionary<QuotaEntity, IReadOnlyDictionary<string, double>> _entities;
     private readonly Dictionary<IPAddress, double> _connectionRates = [];
+    private readonly Dictionary<string, double> _connectionRatesOfHosts = new(StringComparer.Ordinal);
 
     /// <summary>Makes a table; what comes later for the same entity and key counts.</summary>
     /// <param name="quotas">Each entity with a key and its value.</param>
@@ -28,10 +29,17 @@ public sealed class QuotaTable
             }
 
             values[key] = value;
-            // One address can be written in several ways.
-            if (key == QuotaKeys.ConnectionCreationRate && IPAddress.TryParse(entity.Ip?.Name, out var address))
+            if (key == QuotaKeys.ConnectionCreationRate && entity.Ip?.Name is { } name)
             {
-                _connectionRates[address] = value;
+                // One address can be written in several ways.
+                if (IPAddress.TryParse(name, out var address))
+                {
+                    _connectionRates[address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address] = value;
+                }
+                else
+                {
+                    _connectionRatesOfHosts[name] = value;
+                }
             }
 
             HasClients |= entity.Ip is null;
@@ -53,6 +61,9 @@ public sealed class QuotaTable
 
     /// <summary>Every entity with its quotas by key.</summary>
     public IReadOnlyDictionary<QuotaEntity, IReadOnlyDictionary<string, double>> Entities => _entities;
+
+    /// <summary>The names of the hosts that have a connection rate.</summary>
+    internal IEnumerable<string> Hosts => _connectionRatesOfHosts.Keys;
 
     /// <summary>
     /// The limit that holds for a client. Kafka's order: the user counts before the client id, a name before the
@@ -80,12 +91,17 @@ public sealed class QuotaTable
     }
 
     /// <summary>Connections a second that may come from an address; null for any number.</summary>
-    public double? FindConnectionRate(IPAddress address)
+    public double? FindConnectionRate(IPAddress address) => FindRateOfHost(address, []);
+
+    /// <summary>The same for an address with names. Its own quota counts first, then the lowest of its names'.
+    /// </summary>
+    internal double? FindRateOfHost(IPAddress address, IEnumerable<string> names)
     {
         ArgumentNullException.ThrowIfNull(address);
         return !HasAddresses ? null
             : _connectionRates.TryGetValue(address, out var value) ? value
-            : Value(QuotaKeys.ConnectionCreationRate, new(Ip: QuotaName.Default));
+            : names.Where(_connectionRatesOfHosts.ContainsKey).Min(name => (double?)_connectionRatesOfHosts[name])
+                ?? Value(QuotaKeys.ConnectionCreationRate, new(Ip: QuotaName.Default));
     }
 
     private QuotaLimit? Of(string key, QuotaEntity entity, string? user, string? clientId) =>

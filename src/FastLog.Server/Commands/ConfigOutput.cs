@@ -1,7 +1,9 @@
+using System.Text.Json.Serialization;
 using FastLog.Client;
 using FastLog.Server.Commands.Output;
 using BrokerConfigDefinitions = FastLog.Configs.BrokerConfigDefinitions;
 using ConfigOrigin = FastLog.Configs.ConfigOrigin;
+using UnusableConfig = FastLog.Configs.Stored.UnusableConfig;
 
 namespace FastLog.Server.Commands;
 
@@ -29,7 +31,8 @@ internal static class ConfigOutput
                         config.Source,
                         ConfigOrigin.NamedIn(config.Documentation),
                         config.IsReadOnly,
-                        config.IsSensitive)),
+                        config.IsSensitive,
+                        UnusableConfig.ProblemIn(config.Documentation))),
                 ]),
             isJson,
             static (described, to) =>
@@ -46,6 +49,10 @@ internal static class ConfigOutput
                 }
 
                 table.WriteTo(to);
+                foreach (var config in described.Configs.Where(config => config.Problem is not null))
+                {
+                    to.WriteLine(ShownText.Of($"{config.Name} is not in force: {config.Problem}"));
+                }
             },
             writer);
 
@@ -98,5 +105,11 @@ internal static class ConfigOutput
     private sealed record DescribedDocument(ConfigResourceType Type, string Name, IReadOnlyList<ConfigDocument> Configs);
 
     private sealed record ConfigDocument(
-        string Name, string? Value, ConfigSource Source, string? Origin, bool IsReadOnly, bool IsSensitive);
+        string Name,
+        string? Value,
+        ConfigSource Source,
+        string? Origin,
+        bool IsReadOnly,
+        bool IsSensitive,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Problem);
 }

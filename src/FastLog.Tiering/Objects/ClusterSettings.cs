@@ -51,7 +51,9 @@ public sealed record ClusterSettings(
     // An unknown key may be a secret. Listeners, key stores, cordons and throttles do not fit another machine.
     private static bool IsSaved(SavedConfig config) => config.Resource.Type != ConfigResourceType.Broker
         || (BrokerConfigDefinitions.TryGet(config.Name, out var key) && !key.IsSensitive
-            && (config.Resource == ConfigResource.AllBrokers || key.UpdateMode == ConfigUpdateMode.ClusterWide));
+            && (config.Resource == ConfigResource.AllBrokers
+                || (key.UpdateMode == ConfigUpdateMode.ClusterWide
+                    && !ReplicationConfig.ThrottleKeys.Contains(key.Name))));
 
     private static List<T> Sorted<T>(IEnumerable<T> items) =>
         [.. items.OrderBy(item => item!.ToString(), StringComparer.Ordinal)];

@@ -55,7 +55,7 @@ public sealed class ClientQuotasHandlerTests
                 client.SetQuota("producer_byte_rate", 0, ("user", "ann")),
                 client.SetQuota("producer_byte_rate", 1.5, ("user", "ann")),
                 client.SetQuota("connection_creation_rate", 5, ("user", "ann")),
-                client.SetQuota("connection_creation_rate", 5, ("ip", "example.org")),
+                client.SetQuota("connection_creation_rate", 5, ("ip", "10.0.0.999")),
                 client.SetQuota("nonsense", 5, ("user", "ann")),
             ],
             refused =>

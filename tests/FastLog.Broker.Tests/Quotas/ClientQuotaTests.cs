@@ -195,13 +195,15 @@ public sealed class ClientQuotaTests
         }
     }
 
-    [Fact]
-    public async Task Addresses_may_not_connect_without_a_pause()
+    [Theory]
+    [InlineData("127.0.0.1")]
+    [InlineData("localhost")]
+    public async Task Addresses_may_not_connect_without_a_pause(string address)
     {
         await using var broker = await TestBroker.StartAsync(ShortWindow);
         using (var client = broker.Connect())
         {
-            client.SetQuota("connection_creation_rate", 1, ("ip", "127.0.0.1"));
+            Assert.Equal(ErrorCode.None, client.SetQuota("connection_creation_rate", 1, ("ip", address)).ErrorCode);
         }
 
         var isRefused = false;

@@ -72,7 +72,7 @@ public sealed class LiveBrokerConfigTests
     [InlineData("nope", "1")]
     [InlineData("message.max.bytes", "much")]
     [InlineData("node.id", "7")]
-    [InlineData("log.retention.ms", "0")]
+    [InlineData("log.roll.ms", "0")]
     public void What_cannot_be_used_is_left_out_and_told(string name, string value)
     {
         Store("1", name, value);

@@ -86,9 +86,7 @@ public sealed class ProtectionTests
     [Fact]
     public void A_stored_secret_that_looks_like_a_placeholder_stays_and_a_new_one_is_refused()
     {
-        var stored = new Dictionary<string, string> { ["ssl.key.password"] = "x${a:b}" };
-
-        Assert.Single(DynamicBrokerRules.Usable(stored));
+        Assert.Null(DynamicBrokerRules.WhyUnusable("ssl.key.password", "x${a:b}", isForAll: false));
         Assert.NotNull(DynamicBrokerRules.CheckChange("ssl.key.password", "x${a:b}", isForAll: false));
     }
 

@@ -95,7 +95,7 @@ public sealed class AlterConfigsTests
         "Unexpected broker id, expected 1, but received 7")]
     [InlineData(ConfigResourceType.Broker, "one", "message.max.bytes", "1", ErrorCode.InvalidRequest,
         "Node id must be an integer, but it is: one")]
-    [InlineData(ConfigResourceType.Broker, "1", "nope", "1", ErrorCode.InvalidConfig, "Unknown broker config name: nope")]
+    [InlineData(ConfigResourceType.Broker, "1", "log.rol.ms", "1", ErrorCode.InvalidConfig, "Unknown broker config name: log.rol.ms")]
     [InlineData(ConfigResourceType.Broker, "1", "log.dirs", "/x", ErrorCode.InvalidRequest,
         "Cannot update these configs dynamically: Set(log.dirs)")]
     [InlineData(ConfigResourceType.Broker, "", "ssl.key.password", "secret", ErrorCode.InvalidRequest,
@@ -115,7 +115,7 @@ public sealed class AlterConfigsTests
         ErrorCode.InvalidConfig,
         "ssl.provider: FastLog does not support this protection (remove the key, and the system's own TLS, OpenSSL, "
         + "protects connections)")]
-    [InlineData(ConfigResourceType.Broker, "", "max.connections.per.ip.overrides", "gateway:5", ErrorCode.InvalidConfig, null)]
+    [InlineData(ConfigResourceType.Broker, "", "max.connections.per.ip.overrides", "gateway", ErrorCode.InvalidConfig, null)]
     [InlineData(ConfigResourceType.Broker, "1", "message.max.bytes", "-1", ErrorCode.InvalidConfig,
         "Invalid value -1 for configuration message.max.bytes: Value must be at least 0")]
     [InlineData(ConfigResourceType.Broker, "", "log.retention.ms", "0", ErrorCode.InvalidConfig, null)]
@@ -137,7 +137,7 @@ public sealed class AlterConfigsTests
     [InlineData(ConfigResourceType.ClientMetrics, "m", "match", "client_id", ErrorCode.InvalidConfig, "Illegal client matching pattern: client_id")]
     [InlineData(ConfigResourceType.ClientMetrics, "m", "match", "shoe_size=4", ErrorCode.InvalidConfig, null)]
     [InlineData(ConfigResourceType.ClientMetrics, "m", "match", "client_id=(", ErrorCode.InvalidConfig, null)]
-    [InlineData(ConfigResourceType.ClientMetrics, "m", "match", @"client_id=(a)\1", ErrorCode.InvalidConfig, null)]
+    [InlineData(ConfigResourceType.ClientMetrics, "m", "match", @"client_id=(a)\k<b>", ErrorCode.InvalidConfig, null)]
     [InlineData((ConfigResourceType)99, "x", "a", "1", ErrorCode.InvalidRequest, "Unknown resource type 99")]
     public void What_cannot_be_is_refused_and_changes_nothing(
         ConfigResourceType type, string name, string key, string value, ErrorCode error, string? message)
@@ -231,9 +231,13 @@ public sealed class AlterConfigsTests
     [Fact]
     public void A_request_is_bounded()
     {
-        var result = Alter(Metrics, Set("metrics", new string('a', ControllerState.ConfigTextCharsPerRequestMax + 1)));
+        const int Length = 16 * 1024;
+        var results = Alter(false, [
+            .. Enumerable.Range(0, (ControllerState.ConfigTextCharsPerRequestMax / Length) + 1).Select(index =>
+                new ConfigAlteration(Metrics with { Name = $"m{index}" }, [Set("metrics", new string('a', Length))])),
+        ]);
 
-        Assert.Equal(ErrorCode.PolicyViolation, result.Error);
+        Assert.Equal((ErrorCode.None, ErrorCode.PolicyViolation), (results[^2].Error, results[^1].Error));
     }
 
     [Fact]

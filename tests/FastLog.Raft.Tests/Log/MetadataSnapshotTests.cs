@@ -70,6 +70,18 @@ public sealed class MetadataSnapshotTests
     }
 
     [Fact]
+    public async Task An_unopened_log_shows_all_of_its_snapshot_to_whoever_asks()
+    {
+        await PrepareAsync(0, _ => default);
+        WriteSnapshot(FiftyName, ["head", "rest"]);
+        List<byte[]> values = [];
+
+        new UnopenedLog(_files, value => values.Add(value.ToArray())) { ReadsAll = true }.ReadLog("/data");
+
+        Assert.Equal([LogRecorder.Record("head").ToArray(), LogRecorder.Record("rest").ToArray()], values);
+    }
+
+    [Fact]
     public async Task A_start_goes_on_from_the_snapshot_also_where_the_log_has_all()
     {
         await PrepareAsync(0, node => node.AppendAsync("t1"));

@@ -22,6 +22,22 @@ public sealed class QuotaTableTests
 
     /// <summary>Every choice of the eight places where a client's quota may stand.</summary>
     [Fact]
+    public void An_address_counts_before_its_host_names_and_those_before_the_default()
+    {
+        const string Rate = QuotaKeys.ConnectionCreationRate;
+        var table = new QuotaTable(
+        [
+            (new(Ip: new("::ffff:10.0.0.1")), Rate, 7), (new(Ip: new("gateway")), Rate, 5),
+            (new(Ip: new("proxy")), Rate, 6), (new(Ip: QuotaName.Default), Rate, 9),
+        ]);
+
+        Assert.Equal(["gateway", "proxy"], table.Hosts);
+        Assert.Equal(7, table.FindRateOfHost(IPAddress.Parse("10.0.0.1"), ["gateway"]));
+        Assert.Equal(5, table.FindRateOfHost(IPAddress.Parse("10.0.0.2"), ["proxy", "gateway"]));
+        Assert.Equal(9, table.FindRateOfHost(IPAddress.Parse("10.0.0.2"), ["other"]));
+    }
+
+    [Fact]
     public void The_strongest_quota_holds_whatever_others_there_are()
     {
         for (var chosen = 0; chosen < 1 << Order.Length; chosen++)

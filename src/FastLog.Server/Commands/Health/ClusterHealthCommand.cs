@@ -25,7 +25,7 @@ internal static class ClusterHealthCommand
         var wait = new Option<uint?>("--wait")
         {
             Description = "Repeat the checks until all pass, for at most this long. Useful for rolling restarts. "
-                + "Warnings about Iceberg tables are shown, but count as passed.",
+                + "Warnings about Iceberg tables and stored configs are shown, but count as passed.",
             HelpName = "SECONDS",
         };
         var json = ClientCommand.Json();
@@ -122,7 +122,7 @@ internal static class ClusterHealthCommand
         }
 
         checks.AddRange(ClusterChecks.Replicas(troubles));
-        checks.AddRange(ailments.Select(ailment => AilmentCheck.Of(ailment.Kind, ailment.Text)));
+        checks.AddRange(ailments.Select(ailment => AilmentCheck.Of(ailment.Kind, ailment.Text)).Distinct());
         checks.AddRange(ClusterChecks.Damage(damage));
         checks.AddRange(CoordinatorHealth.Check(unloaded));
         checks.AddRange(UploadFacts.Check(uploads));
@@ -150,9 +150,10 @@ internal static class ClusterHealthCommand
         }
     }
 
-    // A table's warning can last for days, and says nothing about whether the next broker may stop.
+    // These warnings can last for days, and say nothing about whether the next broker may stop.
     private static bool AllowsRestart(CheckReport report) =>
-        report.Checks.All(check => check.Status == HealthStatus.Ok || check.Name == TableChecks.Name);
+        report.Checks.All(check => check.Status == HealthStatus.Ok
+            || check.Name is TableChecks.Name or StoredConfigsCheck.Name);
 
     // A user who may describe the cluster and not its configs gets all other checks.
     private static async Task<IReadOnlyList<ConfigEntry>> ReadConfigsAsync(

@@ -72,6 +72,7 @@ internal static class DoctorCommand
             .. read.Warnings
                 .Select(warning => new HealthCheck("configuration", HealthStatus.Warning, warning))
                 .DefaultIfEmpty(HealthCheck.Ok("configuration", $"{path ?? "the default configuration"} is valid")),
+            .. StoredConfigsCheck.OnDisk(config, new PosixFileSystem()),
             MachineChecks.OpenFiles(OpenFilesLimit.OfProcess()),
             MachineChecks.Swap(Machine.HasSwap(), Machine.Sysctl("vm.swappiness")),
             .. MachineChecks.KernelLimits(config, Machine.Sysctl),

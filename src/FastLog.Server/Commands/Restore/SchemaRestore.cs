@@ -114,7 +114,9 @@ internal sealed class SchemaRestore(RestoreJob job, NewBrokers brokers)
         if (!brokers.Topics.ContainsKey(Partition.Topic))
         {
             var replicas = (short)Math.Min(saved?.Topic.ReplicationFactor ?? usualReplicas, brokers.Count);
-            var configs = new Dictionary<string, string>(saved?.Topic.Configs.AsEnumerable() ?? [])
+            var (restorable, _) = RestorableConfigs.Of(
+                Configs.TopicConfigDefinitions.Catalog.Find, saved?.Topic.Configs.AsEnumerable() ?? []);
+            var configs = new Dictionary<string, string>(restorable)
             {
                 ["cleanup.policy"] = "compact",
                 ["min.insync.replicas"] = replicas >= usualReplicas ? "2" : "1",

@@ -94,8 +94,17 @@ internal sealed class SettingsRestore(RestoreJob job, NewBrokers brokers)
             var own = (await Admin.DescribeConfigsAsync(type, name, cancellationToken).ConfigureAwait(false))
                 .Where(config => config.Source
                     is not (ConfigSource.Default or ConfigSource.StaticBroker or ConfigSource.DynamicDefaultBroker));
-            var missing = resource.ExceptBy(own.Select(config => config.Name), config => config.Name)
-                .Select(config => new ConfigChange(config.Name, ConfigChangeKind.Set, config.Value))
+            var (values, notes) = RestorableConfigs.Of(
+                type switch
+                {
+                    ConfigResourceType.Group => Configs.GroupConfig.Catalog.Find,
+                    ConfigResourceType.ClientMetrics => Configs.ClientMetricsConfig.Catalog.Find,
+                    _ => Configs.BrokerConfigDefinitions.Find,
+                },
+                resource.Select(config => KeyValuePair.Create(config.Name, config.Value)));
+            report.Notes.AddRange(notes.Select(note => $"{name} {note}"));
+            var missing = values.ExceptBy(own.Select(config => config.Name), config => config.Key)
+                .Select(config => new ConfigChange(config.Key, ConfigChangeKind.Set, config.Value))
                 .ToList();
             await report.AddAsync(
                 missing.Count,

@@ -61,7 +61,9 @@ internal sealed class TopicRestore(RestoreJob job, NewBrokers brokers, GroupRest
 
     private (NewTopic, TopicReport) Plan()
     {
-        var configs = new Dictionary<string, string>(old.Configs);
+        var (configs, notes) = RestorableConfigs.Of(
+            TopicConfigDefinitions.Catalog.Find,
+            old.Configs.ExceptBy(job.Options.TopicConfigs.Select(given => given.Key), saved => saved.Key));
         foreach (var (name, value) in job.Options.TopicConfigs)
         {
             configs[name] = value;
@@ -80,8 +82,12 @@ internal sealed class TopicRestore(RestoreJob job, NewBrokers brokers, GroupRest
         var replicas = Math.Min(old.ReplicationFactor, job.Options.ReplicationFactorMax);
         var report = new TopicReport(old.Name, RestoreState.Empty, old.PartitionsCount, replicas)
         {
-            Notes = [.. kept.Select(limit =>
-                $"gets {limit.Key}={limit.Value}, because the new brokers have a lower default retention")],
+            Notes =
+            [
+                .. notes,
+                .. kept.Select(limit =>
+                    $"gets {limit.Key}={limit.Value}, because the new brokers have a lower default retention"),
+            ],
         };
         return (new NewTopic(old.Name, old.PartitionsCount, replicas) { Configs = configs }, report);
     }
