@@ -34,6 +34,7 @@ internal enum Verdict
 /// <param name="MayBeStored">An attempt may have stored it, and all before it.</param>
 /// <param name="CanSplit">It has several records, and time is left. A split does not count as a retry.</param>
 /// <param name="IsTransactional">Only the coordinator can give its producer a new epoch.</param>
+/// <param name="IsAlwaysRefused">Brokers have answered every attempt, and none of them stored it.</param>
 internal readonly record struct BatchOutcome(
     ErrorCode Error,
     bool HasSequence,
@@ -44,7 +45,8 @@ internal readonly record struct BatchOutcome(
     bool IsExpired,
     bool MayBeStored = false,
     bool CanSplit = false,
-    bool IsTransactional = false);
+    bool IsTransactional = false,
+    bool IsAlwaysRefused = false);
 
 /// <summary>
 /// The rules of retrying. A batch keeps its sequence number until the broker has said that it is not stored; only then
@@ -72,10 +74,11 @@ internal static class DeliveryRules
     private static Verdict JudgeOutOfOrder(in BatchOutcome outcome)
     {
         // Brokers store an epoch in order. After a restart Kafka knows a producer's last batch only, and refuses those
-        // before it, which it has too.
+        // before it, which it has too. But a broker that has forgotten an idle producer takes any batch as its first,
+        // also one that follows a refused batch. That one is not stored, and can no longer be stored in order.
         if (outcome.HasLaterDelivered)
         {
-            return Verdict.Delivered;
+            return outcome.IsAlwaysRefused ? Verdict.Fail : Verdict.Delivered;
         }
 
         if (outcome.IsExpired)

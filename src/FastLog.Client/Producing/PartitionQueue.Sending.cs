@@ -112,7 +112,8 @@ internal sealed partial class PartitionQueue
                 IsExpired(batch, now) || batch.RetriesCount >= Options.RetriesMax,
                 MayBeStored: batch.MayBeStored && batch.Number < _unstoredNumber,
                 CanSplit: batch.RecordsCount > 1 && !IsExpired(batch, now),
-                IsTransactional: resources.Transactions is not null);
+                IsTransactional: resources.Transactions is not null,
+                IsAlwaysRefused: !batch.MayBeStored);
             Verdict verdict = DeliveryRules.Judge(outcome);
             switch (verdict)
             {

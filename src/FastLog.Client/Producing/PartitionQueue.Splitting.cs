@@ -69,12 +69,14 @@ internal sealed partial class PartitionQueue
     }
 
     /// <summary>After a gap, parts that no broker has seen go to the next epoch at once. Waiting for the refusal of
-    /// each would cost a pause for each, and there may be hundreds.</summary>
+    /// each would cost a pause for each, and there may be hundreds. Parts that a stored batch has overtaken stay, and
+    /// fail.</summary>
     private void UnassignUnsentParts()
     {
         for (var waiting = _queue.First; waiting is not null; waiting = waiting.Next)
         {
-            if (waiting is { Assignment.IsAssigned: true, WasSent: false, MayBeStored: false })
+            if (waiting is { Assignment.IsAssigned: true, WasSent: false, MayBeStored: false }
+                && waiting.Number > _deliveredNumber)
             {
                 NoteIfUnstored(waiting);
                 waiting.Assignment = SequenceAssignment.None;

@@ -14,25 +14,18 @@ public sealed class PartitionOrderTests : IAsyncDisposable
 
     public PartitionOrderTests()
     {
-        _options = new() { BootstrapServers = _brokers.BootstrapServers, BatchRecordsMax = 1, LingerMs = 0 };
+        _options = new() { BootstrapServers = _brokers.BootstrapServers, LingerMs = 0 };
         _cluster = new ClusterClient(_options);
-        var resources = new ProducerResources(
-            _options,
-            new BufferMemory(_options.BufferMemoryBytes),
-            _batches,
-            new ProducerIdSource(_cluster, _options, _ => { }));
-        _partition = new PartitionQueue("t", 0, resources) { LeaderId = 1 };
-        for (var record = 0; record < 3; record++)
-        {
-            _partition.TryAppend(
-                100, new RecordingHandler(), 0, [], keyIsNull: true, [1], valueIsNull: false, [], record);
-        }
+        _partition = NewPartition(recordsMax: 1, recordsCount: 3);
     }
 
     [Fact]
     public async Task What_a_restarted_broker_refuses_is_stored_when_a_later_batch_is()
     {
         var (second, third) = await SendAsync();
+        Assert.Equal(Verdict.Retry, Return(second, ErrorCode.NetworkException));
+        Assert.Equal(Verdict.Retry, Return(third, ErrorCode.NetworkException));
+        Assert.Equal((second, third), (Take(), Take()));
 
         // It has both, and knows the last one only.
         Assert.Equal(Verdict.Retry, Return(second, ErrorCode.OutOfOrderSequenceNumber));
@@ -40,6 +33,37 @@ public sealed class PartitionOrderTests : IAsyncDisposable
 
         Assert.Same(second, Take());
         Assert.Equal(Verdict.Delivered, Return(second, ErrorCode.OutOfOrderSequenceNumber));
+    }
+
+    [Theory]
+    [InlineData(ErrorCode.NotEnoughReplicas)]
+    [InlineData(ErrorCode.CorruptMessage)]
+    public async Task What_was_always_refused_is_not_stored_although_a_later_batch_is(ErrorCode refusal)
+    {
+        var (second, third) = await SendAsync();
+
+        // The broker has forgotten the producer, and takes the third as its first.
+        Assert.Equal(Verdict.Retry, Return(second, refusal));
+        Assert.Equal(Verdict.Delivered, Return(third, ErrorCode.None));
+
+        Assert.Equal(Verdict.Fail, Return(Take()!, ErrorCode.OutOfOrderSequenceNumber));
+    }
+
+    [Fact]
+    public async Task Parts_that_a_later_batch_has_overtaken_fail()
+    {
+        var partition = NewPartition(recordsMax: 2, recordsCount: 6);
+        var (second, third) = await SendAsync(partition);
+        var epoch = second.Assignment.ProducerEpoch;
+        Assert.Equal(Verdict.Split, partition.OnReturned(second, ErrorCode.MessageTooLarge, 0, out _));
+        Assert.Equal(Verdict.Delivered, partition.OnReturned(third, ErrorCode.None, 0, out _));
+
+        for (var count = 0; count < 2; count++)
+        {
+            var part = Take(partition)!;
+            Assert.Equal(epoch, part.Assignment.ProducerEpoch);
+            Assert.Equal(Verdict.Fail, partition.OnReturned(part, ErrorCode.OutOfOrderSequenceNumber, 0, out _));
+        }
     }
 
     [Fact]
@@ -113,22 +137,40 @@ public sealed class PartitionOrderTests : IAsyncDisposable
         await _brokers.DisposeAsync();
     }
 
-    // The first is stored; the second and the third are on their way.
-    private async Task<(ProducerBatch Second, ProducerBatch Third)> SendAsync()
+    private PartitionQueue NewPartition(int recordsMax, int recordsCount)
     {
+        var resources = new ProducerResources(
+            _options with { BatchRecordsMax = recordsMax },
+            new BufferMemory(_options.BufferMemoryBytes),
+            _batches,
+            new ProducerIdSource(_cluster, _options, _ => { }));
+        var partition = new PartitionQueue("t", 0, resources) { LeaderId = 1 };
+        var handler = new RecordingHandler();
+        for (var record = 0; record < recordsCount; record++)
+        {
+            partition.TryAppend(100, handler, 0, [], keyIsNull: true, [1], valueIsNull: false, [], record);
+        }
+
+        return partition;
+    }
+
+    // The first is stored; the second and the third are on their way.
+    private async Task<(ProducerBatch Second, ProducerBatch Third)> SendAsync(PartitionQueue? partition = null)
+    {
+        partition ??= _partition;
         ProducerBatch? first = null;
-        await Wait.UntilAsync(() => (first = Take()) is not null);
-        Assert.Equal(Verdict.Delivered, Return(first!, ErrorCode.None));
-        return (Take()!, Take()!);
+        await Wait.UntilAsync(() => (first = Take(partition)) is not null);
+        Assert.Equal(Verdict.Delivered, partition.OnReturned(first!, ErrorCode.None, 0, out _));
+        return (Take(partition)!, Take(partition)!);
     }
 
     private Verdict Return(ProducerBatch batch, ErrorCode error) => _partition.OnReturned(batch, error, 0, out _);
 
     // Long after any pause.
-    private ProducerBatch? Take()
+    private ProducerBatch? Take(PartitionQueue? partition = null)
     {
         var wakeAt = long.MaxValue;
-        _partition.TryTake(long.MaxValue, int.MaxValue, out var batch, ref wakeAt);
+        (partition ?? _partition).TryTake(long.MaxValue, int.MaxValue, out var batch, ref wakeAt);
         return batch;
     }
 }
