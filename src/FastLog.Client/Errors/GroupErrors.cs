@@ -33,8 +33,10 @@ internal static class GroupErrors
     };
 
     /// <summary>The member also looks up its coordinator and its topics under this table.</summary>
-    public static Reaction ShareGroupHeartbeat(ErrorCode error) => error switch
+    public static Reaction ShareGroupHeartbeat(ErrorCode error, bool isJoining) => error switch
     {
+        // The group was deleted after the member's session had ended. A join is refused so by a group of another type.
+        ErrorCode.GroupIdNotFound when !isJoining => Reaction.JoinAnew,
         ErrorCode.SaslAuthenticationFailed => Reaction.Report,
         _ => ConsumerGroupHeartbeat(error),
     };

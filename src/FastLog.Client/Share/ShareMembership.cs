@@ -85,7 +85,7 @@ internal sealed class ShareMembership(IReadOnlyList<string> topics, ClusterClien
         }
         catch (KafkaException e)
         {
-            switch (GroupErrors.ShareGroupHeartbeat(e.ErrorCode))
+            switch (GroupErrors.ShareGroupHeartbeat(e.ErrorCode, isJoining: _epoch == JoiningEpoch))
             {
                 case Reaction.JoinAnew:
                     _epoch = JoiningEpoch;

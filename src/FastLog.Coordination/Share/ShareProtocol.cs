@@ -147,7 +147,7 @@ public sealed partial class ShareProtocol(GroupContext context)
     // An old epoch is no reason to fence a member: it has no partition for itself that it would have to give up.
     private Refusal? CheckMember(ShareGroup? group, ShareGroupHeartbeatRequest request)
     {
-        if (IsOfOtherType(request.GroupId) || (group is null && request.MemberEpoch != JoinEpoch))
+        if (IsOfOtherType(request.GroupId))
         {
             return NotFound(request.GroupId);
         }
@@ -162,6 +162,7 @@ public sealed partial class ShareProtocol(GroupContext context)
                     + "The member must rejoin the group.");
         }
 
+        // Also if the group was deleted: the member joins again, whereas Kafka's GROUP_ID_NOT_FOUND would stop it.
         if (request.MemberEpoch != JoinEpoch)
         {
             return Refusal.UnknownMember(request.MemberId, request.GroupId);

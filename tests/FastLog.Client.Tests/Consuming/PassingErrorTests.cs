@@ -167,6 +167,29 @@ public sealed class PassingErrorTests : IAsyncDisposable
         Assert.Single(await poll);
     }
 
+    [Fact]
+    public async Task A_share_consumer_joins_again_when_its_group_was_deleted()
+    {
+        _cluster.Group("g").Fail(ApiKey.ShareGroupHeartbeat, ErrorCode.None, ErrorCode.GroupIdNotFound);
+        await using var consumer = NewShareConsumer();
+        Assert.Single(await consumer.PollAsync(Wait.Limit)).Acknowledge();
+
+        await Wait.UntilAsync(() => _cluster.Count(ApiKey.ShareGroupHeartbeat) > 2);
+
+        Assert.Single(await consumer.PollAsync(Wait.Limit));
+    }
+
+    [Fact]
+    public async Task A_share_consumer_fails_when_its_group_has_another_type()
+    {
+        _cluster.Group("g").Fail(ApiKey.ShareGroupHeartbeat, ErrorCode.GroupIdNotFound);
+        await using var consumer = NewShareConsumer();
+
+        var refusal = await Assert.ThrowsAsync<KafkaException>(() => consumer.PollAsync(Wait.Limit));
+
+        Assert.Equal(ErrorCode.GroupIdNotFound, refusal.ErrorCode);
+    }
+
     [Theory]
     [InlineData(ErrorCode.RequestTimedOut, 2, true)]
     [InlineData(ErrorCode.NotLeaderOrFollower, 1, false)]

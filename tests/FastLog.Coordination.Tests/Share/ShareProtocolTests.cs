@@ -52,8 +52,8 @@ public sealed class ShareProtocolTests : IDisposable
         Assert.Equal(ErrorCode.InvalidRequest, Beat("a", 0).ErrorCode);
         Assert.Equal(ErrorCode.InvalidRequest, Beat("a", -2).ErrorCode);
         Assert.Equal(ErrorCode.InvalidRequest, Beat(" ", 0, ["t"]).ErrorCode);
-        Assert.Equal(ErrorCode.GroupIdNotFound, Beat("a", -1).ErrorCode);
-        Assert.Equal(ErrorCode.GroupIdNotFound, Beat("a", 3).ErrorCode);
+        Assert.Equal(ErrorCode.UnknownMemberId, Beat("a", -1).ErrorCode);
+        Assert.Equal(ErrorCode.UnknownMemberId, Beat("a", 3).ErrorCode);
         _bench.RefuseNext(ErrorCode.NotEnoughReplicas);
         Assert.Equal(ErrorCode.CoordinatorNotAvailable, Beat("a", 0, ["t"]).ErrorCode);
         Assert.Empty(_bench.Shard.Groups.All);
