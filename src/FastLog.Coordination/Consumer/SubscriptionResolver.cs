@@ -68,7 +68,10 @@ internal static class SubscriptionResolver
         return hasChanged;
     }
 
-    /// <summary>The topics that an expression matches; as in Kafka, internal ones too.</summary>
+    /// <summary>
+    /// The topics that an expression matches. Internal ones count only if it spells out their two underscores, so that
+    /// a consumer of all topics does not get the coordinators' records.
+    /// </summary>
     /// <param name="regex">An expression that was accepted.</param>
     /// <param name="turn">The turn.</param>
     /// <param name="mayDescribe">Which topics it may match; null for all.</param>
@@ -86,7 +89,8 @@ internal static class SubscriptionResolver
 
         var stepsLeft = RegexStepsMax;
         var topics = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var topic in turn.Topics.All)
+        var wantsInternal = regex.Contains("__", StringComparison.Ordinal);
+        foreach (var topic in turn.Topics.All.Where(topic => wantsInternal || !topic.IsInternal))
         {
             if (!pattern.TryMatch(topic.Name, ref stepsLeft, out var isMatch))
             {

@@ -26,9 +26,10 @@ public sealed class RegexSubscriptionTests
 
     [Theory]
     [InlineData("__in.*", 8)]
-    [InlineData(".*", 15)]
+    [InlineData("(^b)|(^__inner)", 12)]
+    [InlineData(".*", 7)]
     [InlineData("[^_].*", 7)]
-    public void Internal_topics_match_like_others(string regex, int partitionsCount) =>
+    public void Internal_topics_match_only_an_expression_that_asks_for_them(string regex, int partitionsCount) =>
         Assert.Equal(partitionsCount, _runner.Accept(Regex("m1", regex)).Assigned()!.Count);
 
     [Fact]
