@@ -132,7 +132,8 @@ public sealed class ShareConsumer : IAsyncDisposable
 
     /// <summary>Starts the locks of records again, for work that takes longer than
     /// <see cref="ShareRecord.LockDuration"/>. Records that are acknowledged already are skipped.</summary>
-    /// <exception cref="KafkaException">A lock is lost, so another member may have its record now.</exception>
+    /// <exception cref="KafkaException">A lock is lost, so another member may have its record now. The broker may
+    /// not say so for a record that is finished or deleted.</exception>
     public async Task RenewAsync(IReadOnlyList<ShareRecord> records, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(records);

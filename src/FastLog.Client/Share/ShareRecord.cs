@@ -67,7 +67,8 @@ public sealed class ShareRecord
         HeaderBytes = _bytes.AsSpan(Key.Length + Value.Length),
     };
 
-    /// <summary>Whether the broker has answered that it stored the acknowledgement.</summary>
+    /// <summary>Whether the broker has answered that it stored the acknowledgement. It also confirms and ignores
+    /// one that comes after the lock has ended, if the record and all before it are finished or deleted.</summary>
     public bool IsConfirmed
     {
         get => _isConfirmed;

@@ -54,17 +54,19 @@ internal sealed class QueueHistory
         return !isAccepted && deadLetterTries == 0 ? "lost"
             : deadLetterTries is > 0 and < DeliveryCountLimit && !isRejected ? "given up early"
             : steps.Exists(step => step.DeliveryCount > DeliveryCountLimit) ? "tried too often"
-            : steps.Count(step => step.IsFinal && (didLocksHold || !IsLate(step, steps))) > 1 ? "finished twice"
+            : steps.Count(step => step.IsFinal && (didLocksHold || !IsLate(step, steps, deadLetterTries))) > 1
+                ? "finished twice"
             : null;
     }
 
     /// <summary>
-    /// Whether a confirmation is that of a worker whose lock had ended: another one had taken the job again before.
-    /// Like Kafka, the broker confirms such an acknowledgement if the other worker has finished the job meanwhile.
+    /// Whether a confirmation is that of a worker whose lock had ended, for a job that a later try had finished or that
+    /// has run out of tries. Like Kafka, the broker confirms and ignores such an acknowledgement.
     /// </summary>
-    private static bool IsLate(Step confirmed, List<Step> steps) => steps.Exists(step =>
-        step.What == Taken && step.Worker != confirmed.Worker && step.At < confirmed.At
-        && step.DeliveryCount > confirmed.DeliveryCount);
+    private static bool IsLate(Step confirmed, List<Step> steps, int deadLetterTries) => steps.Exists(step =>
+        step.Worker != confirmed.Worker && step.At < confirmed.At && step.DeliveryCount > confirmed.DeliveryCount
+        && (step.What is nameof(AcknowledgeType.Accept) or nameof(AcknowledgeType.Reject)
+            || (step.What == Taken && deadLetterTries == DeliveryCountLimit)));
 
     private string? OfLocks(IEnumerable<Step> steps)
     {

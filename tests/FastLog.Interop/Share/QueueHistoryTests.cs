@@ -21,6 +21,7 @@ public sealed class QueueHistoryTests
     [InlineData(null, "a 1 Taken", "b 2 Taken", "b 2 Accept", "b 2 Confirmed", "a 1 Accept", "a 1 Confirmed")]
     [InlineData("finished twice", "a 1 Accept", "a 1 Confirmed", "b 2 Taken", "b 2 Accept", "b 2 Confirmed")]
     [InlineData("finished twice", "a 1 Accept", "b 1 Taken", "a 1 Confirmed", "b 1 Accept", "b 1 Confirmed")]
+    [InlineData("finished twice", "a 1 Accept", "b 2 Taken", "a 1 Confirmed", "b 2 Accept", "b 2 Confirmed")]
     public void Only_a_worker_whose_lock_has_ended_may_be_confirmed_too(string? expected, params string[] steps) =>
         Assert.Equal(expected, Judge(steps, deadLetterTries: 0, didLocksHold: false));
 
