@@ -39,6 +39,9 @@ public sealed class KafkaException : Exception
     /// committed as a whole or aborted as a whole, and nobody can tell which.</summary>
     public bool MayHaveCommitted { get; internal init; }
 
+    /// <summary>Whether every known broker was tried, and none took a connection.</summary>
+    internal bool ReachedNoBroker { get; set; }
+
     /// <summary>Whether the broker and this client have not accepted each other's login or certificate.</summary>
     internal bool IsLoginFailure => ErrorCode
         is ErrorCode.SaslAuthenticationFailed or ErrorCode.UnsupportedSaslMechanism or ErrorCode.IllegalSaslState;

@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security.Authorization;
@@ -25,6 +26,7 @@ public sealed partial class AdminClient
             PermissionType = (sbyte)filter.Permission,
         };
         var response = await RetryAsync(
+            AdminErrors.Read,
             async () =>
             {
                 var connection = await _cluster.InformedAsync(cancellationToken).ConfigureAwait(false);

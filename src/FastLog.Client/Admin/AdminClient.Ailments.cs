@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol.Messages;
 
 namespace FastLog.Client;
@@ -22,6 +23,7 @@ public sealed partial class AdminClient
     public Task<IReadOnlyList<NodeAilment>> ListAilmentsAsync(
         int brokerId, CancellationToken cancellationToken = default) =>
         RetryAsync<IReadOnlyList<NodeAilment>>(
+            AdminErrors.OfNamedBroker,
             async () =>
             {
                 var request = new DescribeClusterRequest { IncludeAilments = true };

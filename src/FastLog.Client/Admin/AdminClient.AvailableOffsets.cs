@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 
 namespace FastLog.Client;
@@ -98,7 +99,7 @@ public sealed partial class AdminClient
                     .ConfigureAwait(false)).ToLookup(answer => answer.Value.ErrorCode == ErrorCode.None);
                 return new OffsetListing(
                     answers[true].ToDictionary(),
-                    [.. answers[false].Select(answer => Missing(answer.Key, answer.Value.ErrorCode))]);
+                    [.. answers[false].Select(one => Missing(one.Key, AdminErrors.FromLeader(one.Value.ErrorCode)))]);
             }
             catch (KafkaException e)
             {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -47,7 +48,8 @@ public sealed partial class AdminClient
     /// <exception cref="KafkaException">No controller answers, or it refuses.</exception>
     public async Task<BalancingStatus> DescribeBalancingAsync(CancellationToken cancellationToken = default)
     {
-        var response = await ChangeAsync(
+        var response = await AskControllerAsync(
+            AdminErrors.Read,
             new ListPartitionReassignmentsRequest
             {
                 TimeoutMs = _options.RequestTimeoutMs,

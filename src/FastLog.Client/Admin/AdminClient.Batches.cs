@@ -1,4 +1,5 @@
 using System.Buffers;
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
@@ -25,6 +26,7 @@ public sealed partial class AdminClient
     {
         var (waitMs, waitMsMax) = (BatchWaitMs, Math.Min(BatchWaitMsMax, _options.RequestTimeoutMs / 2));
         return RetryAsync<IReadOnlyList<StoredBatch>>(
+            AdminErrors.ReadOfLeader,
             async () =>
             {
                 var answer = await FetchAsync(offset).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -62,6 +63,7 @@ public sealed partial class AdminClient
 
     private Task<DescribeClusterResponse> AskForDetailsAsync(
         int brokerId, DescribeClusterRequest request, CancellationToken cancellationToken) => RetryAsync(
+        AdminErrors.OfNamedBroker,
         async () =>
         {
             var response = await AskBrokerAsync(brokerId, request, cancellationToken).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -77,7 +78,8 @@ public sealed partial class AdminClient
     public async Task<IReadOnlyList<PartitionReassignment>> ListPartitionReassignmentsAsync(
         CancellationToken cancellationToken = default)
     {
-        var response = await ChangeAsync(
+        var response = await AskControllerAsync(
+            AdminErrors.Read,
             new ListPartitionReassignmentsRequest { TimeoutMs = _options.RequestTimeoutMs, Topics = null },
             static answer => (answer.ErrorCode, answer.ErrorMessage),
             "replicas",

@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -17,6 +18,7 @@ public sealed partial class AdminClient
         resource.ResourceName = name;
         resource.ConfigurationKeys = null;
         DescribeConfigsResponse response = await RetryAsync(
+            IsOfBroker(type) ? AdminErrors.OfNamedBroker : AdminErrors.Read,
             async () =>
             {
                 BrokerConnection connection = await ConfigHolderAsync(type, name, cancellationToken).ConfigureAwait(false);
@@ -45,7 +47,7 @@ public sealed partial class AdminClient
             (resource.ResourceName, resource.ConfigurationKeys) = (topic, wanted);
         }
 
-        return RetryAsync(AskAsync, cancellationToken);
+        return RetryAsync(AdminErrors.Read, AskAsync, cancellationToken);
 
         async Task<Dictionary<string, IReadOnlyList<ConfigEntry>>> AskAsync()
         {
@@ -57,6 +59,9 @@ public sealed partial class AdminClient
         }
     }
 
+    private static bool IsOfBroker(ConfigResourceType type) =>
+        type is ConfigResourceType.Broker or ConfigResourceType.BrokerLogger;
+
     private static ConfigEntry ToEntry(DescribeConfigsResponse.DescribeConfigsResourceResult config) =>
         new(config.Name, config.Value, (ConfigSource)config.ConfigSource, config.ReadOnly, config.IsSensitive)
         {
@@ -67,8 +72,7 @@ public sealed partial class AdminClient
     private async ValueTask<BrokerConnection> ConfigHolderAsync(
         ConfigResourceType type, string name, CancellationToken cancellationToken)
     {
-        bool isBrokers = type is ConfigResourceType.Broker or ConfigResourceType.BrokerLogger;
-        if (!isBrokers || !int.TryParse(name, out int brokerId))
+        if (!IsOfBroker(type) || !int.TryParse(name, out int brokerId))
         {
             return await _cluster.InformedAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -115,6 +119,7 @@ public sealed partial class AdminClient
         }
 
         return RetryAsync(
+            AdminErrors.Change,
             async () =>
             {
                 BrokerConnection connection = await ConnectAsync().ConfigureAwait(false);
@@ -149,6 +154,7 @@ public sealed partial class AdminClient
     public async Task<IReadOnlyList<string>> ListConfigResourcesAsync(CancellationToken cancellationToken = default)
     {
         ListClientMetricsResourcesResponse response = await RetryAsync(
+            AdminErrors.Read,
             async () =>
             {
                 BrokerConnection connection = await _cluster.AnyBrokerAsync(cancellationToken).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -39,6 +40,7 @@ public sealed partial class AdminClient
         }
 
         return RetryAsync(
+            AdminErrors.OfNamedBroker,
             async () => (await AskBrokerAsync(brokerId, request, cancellationToken).ConfigureAwait(false))
                 .VerificationId,
             cancellationToken);
@@ -51,6 +53,7 @@ public sealed partial class AdminClient
     /// <exception cref="KafkaException">The broker is not known, cannot be reached, or refuses.</exception>
     public Task<BrokerDamage> DescribeDamageAsync(int brokerId, CancellationToken cancellationToken = default) =>
         RetryAsync(
+            AdminErrors.OfNamedBroker,
             async () =>
             {
                 var request = new DescribeLogDirsRequest { Topics = [], IncludeTroubles = true, IncludeTiers = true };
@@ -94,6 +97,7 @@ public sealed partial class AdminClient
         (range.Topic, range.PartitionIndex) = (lost.Partition.Topic, lost.Partition.Partition);
         (range.FirstOffset, range.EndOffset) = (lost.FirstOffset, lost.EndOffset);
         return RetryAsync(
+            AdminErrors.OfNamedBroker,
             async () =>
             {
                 var response = await AskBrokerAsync(lost.BrokerId, request, cancellationToken).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using Microsoft.Extensions.Logging;
@@ -15,6 +16,7 @@ public sealed partial class AdminClient
     public Task<IReadOnlyList<ClusterEvent>> ListClusterEventsAsync(
         int brokerId, CancellationToken cancellationToken = default) =>
         RetryAsync<IReadOnlyList<ClusterEvent>>(
+            AdminErrors.OfNamedBroker,
             async () =>
             {
                 var request = new DescribeClusterRequest { IncludeEvents = true };

@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -18,6 +19,7 @@ public sealed partial class AdminClient
     {
         ArgumentNullException.ThrowIfNull(groupIds);
         return RetryAsync<IReadOnlyDictionary<string, IReadOnlyDictionary<TopicAndPartition, OffsetAndMetadata>>>(
+            AdminErrors.Read,
             async () =>
             {
                 Dictionary<BrokerConnection, List<GroupCoordinator>> coordinators = [];
@@ -50,7 +52,7 @@ public sealed partial class AdminClient
         CancellationToken cancellationToken = default)
     {
         GroupOffsets group = new(new GroupCoordinator(groupId, _cluster, _options));
-        return AskCoordinatorAsync(groupId, AskAsync, cancellationToken);
+        return AskCoordinatorAsync(AdminErrors.Read, groupId, AskAsync, cancellationToken);
 
         async Task<bool> AskAsync(BrokerConnection connection)
         {
@@ -78,6 +80,7 @@ public sealed partial class AdminClient
         ArgumentNullException.ThrowIfNull(offsets);
         GroupOffsets group = new(new GroupCoordinator(groupId, _cluster, _options));
         return AskCoordinatorAsync(
+            AdminErrors.AlterOffsets,
             groupId,
             connection => group.CommitAsync(connection, offsets, GroupIdentity.Nobody, cancellationToken),
             cancellationToken);
@@ -101,6 +104,7 @@ public sealed partial class AdminClient
         }
 
         return AskCoordinatorAsync(
+            AdminErrors.Change,
             groupId,
             async connection =>
             {

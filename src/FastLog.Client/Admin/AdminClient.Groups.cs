@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -27,6 +28,7 @@ public sealed partial class AdminClient
         foreach (BrokerMetadata broker in _cluster.Metadata.Brokers)
         {
             groups.AddRange(await RetryAsync(
+                AdminErrors.OfNamedBroker,
                 () => ListGroupsAsync(broker.NodeId, request, cancellationToken), cancellationToken).ConfigureAwait(false));
         }
 
@@ -37,6 +39,7 @@ public sealed partial class AdminClient
     /// <exception cref="KafkaException">GroupIdNotFound, GroupAuthorizationFailed, ...</exception>
     public Task<GroupDescription> DescribeGroupAsync(string groupId, CancellationToken cancellationToken = default) =>
         AskCoordinatorAsync(
+            AdminErrors.Read,
             groupId,
             async connection =>
                 await DescribeConsumerGroupAsync(connection, groupId, cancellationToken).ConfigureAwait(false)
@@ -52,6 +55,7 @@ public sealed partial class AdminClient
         DeleteGroupsRequest request = new();
         request.GroupsNames.Add(groupId);
         return AskCoordinatorAsync(
+            AdminErrors.Change,
             groupId,
             async connection =>
             {
@@ -75,7 +79,10 @@ public sealed partial class AdminClient
         {
             try
             {
-                var listing = RetryAsync(() => ListGroupsAsync(nodeId, new(), cancellationToken), cancellationToken);
+                var listing = RetryAsync(
+                    AdminErrors.OfNamedBroker,
+                    () => ListGroupsAsync(nodeId, new(), cancellationToken),
+                    cancellationToken);
                 return (nodeId, await listing.ConfigureAwait(false), null);
             }
             catch (KafkaException e) when (e.IsRetriable || e.ErrorCode == ErrorCode.BrokerNotAvailable)
@@ -86,11 +93,27 @@ public sealed partial class AdminClient
     }
 
     private Task<T> AskCoordinatorAsync<T>(
+        Func<ErrorCode, Reaction> reactionTo,
         string groupId, Func<BrokerConnection, Task<T>> attempt, CancellationToken cancellationToken) =>
         RetryAsync(
-            async () => await attempt(await new GroupCoordinator(groupId, _cluster, _options)
-                .ConnectAsync(ConnectionUse.Requests, cancellationToken).ConfigureAwait(false)).ConfigureAwait(false),
+            reactionTo,
+            async () => await attempt(await CoordinatorAsync(groupId, cancellationToken).ConfigureAwait(false))
+                .ConfigureAwait(false),
             cancellationToken);
+
+    private async Task<BrokerConnection> CoordinatorAsync(string groupId, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await new GroupCoordinator(groupId, _cluster, _options)
+                .ConnectAsync(ConnectionUse.Requests, cancellationToken).ConfigureAwait(false);
+        }
+        catch (KafkaException e) when (e is { ErrorCode: ErrorCode.NetworkException, ReachedNoBroker: false })
+        {
+            // The request was not sent, so even a change can wait for the coordinator's successor.
+            throw new KafkaException(ErrorCode.CoordinatorNotAvailable, e.Message, e);
+        }
+    }
 
     private async Task<List<GroupListing>> ListGroupsAsync(
         int nodeId, ListGroupsRequest request, CancellationToken cancellationToken)

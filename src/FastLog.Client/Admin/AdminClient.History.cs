@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -51,6 +52,7 @@ public sealed partial class AdminClient
     public Task<IReadOnlyList<(GroupListing Group, IReadOnlyDictionary<TopicAndPartition, OffsetAndMetadata>? Offsets)>>
         ListCoordinatedGroupsAsync(int brokerId, CancellationToken cancellationToken = default) =>
         RetryAsync<IReadOnlyList<(GroupListing, IReadOnlyDictionary<TopicAndPartition, OffsetAndMetadata>?)>>(
+            AdminErrors.OfNamedBroker,
             async () =>
             {
                 var groups = await ListGroupsAsync(brokerId, new(), cancellationToken).ConfigureAwait(false);

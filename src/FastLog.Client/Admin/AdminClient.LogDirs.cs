@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -36,6 +37,7 @@ public sealed partial class AdminClient
         }
 
         return await RetryAsync<IReadOnlyList<PartitionOutcome>>(
+            AdminErrors.OfNamedBroker,
             async () =>
             {
                 var response = await AskBrokerAsync(brokerId, request, cancellationToken).ConfigureAwait(false);
@@ -56,6 +58,7 @@ public sealed partial class AdminClient
     public Task<IReadOnlyList<ReplicaTrouble>> ListReplicaTroublesAsync(
         int brokerId, CancellationToken cancellationToken = default) =>
         RetryAsync<IReadOnlyList<ReplicaTrouble>>(
+            AdminErrors.OfNamedBroker,
             async () =>
             {
                 var request = new DescribeLogDirsRequest { Topics = [], IncludeTroubles = true };

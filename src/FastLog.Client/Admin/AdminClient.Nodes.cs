@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -13,6 +14,7 @@ public sealed partial class AdminClient
     /// <exception cref="KafkaException">No broker can be reached, or it does not answer DescribeCluster.</exception>
     public Task<IReadOnlyList<BrokerDescription>> DescribeBrokersAsync(CancellationToken cancellationToken = default) =>
         RetryAsync<IReadOnlyList<BrokerDescription>>(
+            AdminErrors.Read,
             async () =>
             {
                 BrokerConnection connection = await _cluster.AnyBrokerAsync(cancellationToken).ConfigureAwait(false);
@@ -42,6 +44,7 @@ public sealed partial class AdminClient
     /// <exception cref="KafkaException">No node can be reached.</exception>
     public Task<IReadOnlyDictionary<int, string>> ListVersionsAsync(CancellationToken cancellationToken = default) =>
         RetryAsync<IReadOnlyDictionary<int, string>>(
+            AdminErrors.Read,
             async () =>
             {
                 var request = new DescribeClusterRequest { IncludeBuilds = true, EndpointType = _cluster.EndpointType };
@@ -64,6 +67,7 @@ public sealed partial class AdminClient
     /// <summary>The features that the cluster has, and those that a broker of it can work with, sorted by name.</summary>
     /// <exception cref="KafkaException">No broker can be reached.</exception>
     public Task<FeaturesDescription> DescribeFeaturesAsync(CancellationToken cancellationToken = default) => RetryAsync(
+        AdminErrors.Read,
         async () =>
         {
             BrokerConnection connection = await _cluster.InformedAsync(cancellationToken).ConfigureAwait(false);
@@ -93,6 +97,7 @@ public sealed partial class AdminClient
         }
 
         return await RetryAsync<IReadOnlyList<LogDirectoryDescription>>(
+            AdminErrors.OfNamedBroker,
             async () =>
             {
                 DescribeLogDirsResponse response =

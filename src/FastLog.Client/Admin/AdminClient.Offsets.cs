@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -19,6 +20,7 @@ public sealed partial class AdminClient
     {
         ArgumentNullException.ThrowIfNull(wanted);
         return RetryAsync(
+            AdminErrors.ReadOfLeader,
             async () =>
             {
                 OffsetListing listing = await AskLeadersAsync(wanted, isolationLevel, Timeout.InfiniteTimeSpan, cancellationToken)
@@ -44,6 +46,7 @@ public sealed partial class AdminClient
         item.PartitionIndex = partition.Partition;
         item.Offset = offset;
         return RetryAsync(
+            AdminErrors.ChangeOfLeader,
             async () =>
             {
                 BrokerConnection leader = await LeaderAsync(partition, cancellationToken).ConfigureAwait(false);
@@ -52,7 +55,7 @@ public sealed partial class AdminClient
                 DeleteRecordsResponse.DeleteRecordsPartitionResult result = response.Topics[0].Partitions[0];
                 return result.ErrorCode == ErrorCode.None
                     ? result.LowWatermark
-                    : throw KafkaException.For(result.ErrorCode, partition.ToString());
+                    : throw KafkaException.For(AdminErrors.FromLeader(result.ErrorCode), partition.ToString());
             },
             cancellationToken);
     }

@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -28,6 +29,7 @@ public sealed partial class AdminClient
     {
         ArgumentNullException.ThrowIfNull(topics);
         return RetryAsync<IReadOnlyDictionary<TopicAndPartition, LeaderCandidates>>(
+            AdminErrors.Read,
             async () =>
             {
                 Dictionary<TopicAndPartition, LeaderCandidates> candidates = [];

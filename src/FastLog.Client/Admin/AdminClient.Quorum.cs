@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -17,6 +18,7 @@ public sealed partial class AdminClient
         topic.TopicName = MetadataTopic;
         topic.Partitions.Add();
         return RetryAsync(
+            AdminErrors.Read,
             async () =>
             {
                 var connection = await _cluster.InformedAsync(cancellationToken).ConfigureAwait(false);

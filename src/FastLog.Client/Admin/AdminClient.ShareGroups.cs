@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -13,6 +14,7 @@ public sealed partial class AdminClient
     public Task<GroupDescription> DescribeShareGroupAsync(
         string groupId, CancellationToken cancellationToken = default) =>
         AskCoordinatorAsync(
+            AdminErrors.Read,
             groupId,
             async connection =>
                 await DescribeShareGroupAsync(connection, groupId, cancellationToken).ConfigureAwait(false)
@@ -36,6 +38,7 @@ public sealed partial class AdminClient
         var wanted = request.Groups.Add();
         (wanted.GroupId, wanted.Topics) = (groupId, null);
         var response = await AskShareGroupAsync(
+            AdminErrors.Read,
             groupId,
             request,
             answer => answer.Groups[0].Topics.SelectMany(
@@ -74,6 +77,7 @@ public sealed partial class AdminClient
         }
 
         return AskShareGroupAsync(
+            AdminErrors.AlterOffsets,
             groupId,
             request,
             answer => answer.Responses.SelectMany(
@@ -96,6 +100,7 @@ public sealed partial class AdminClient
         }
 
         return AskShareGroupAsync(
+            AdminErrors.AlterOffsets,
             groupId,
             request,
             answer => answer.Responses
@@ -106,12 +111,14 @@ public sealed partial class AdminClient
 
     /// <summary>Asks the group's coordinator, and throws the first error in the response.</summary>
     private Task<TResponse> AskShareGroupAsync<TResponse>(
+        Func<ErrorCode, Reaction> reactionTo,
         string groupId,
         IRequest<TResponse> request,
         Func<TResponse, IEnumerable<(ErrorCode Error, string? Text, string Part)>> errorsOf,
         CancellationToken cancellationToken)
         where TResponse : class, IResponse, new() =>
         AskCoordinatorAsync(
+            reactionTo,
             groupId,
             async connection =>
             {

@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol.Messages;
 
 namespace FastLog.Client;
@@ -11,6 +12,7 @@ public sealed partial class AdminClient
     public Task<string?> DescribeRemoteStorageProblemAsync(
         int brokerId, CancellationToken cancellationToken = default) =>
         RetryAsync(
+            AdminErrors.OfNamedBroker,
             async () =>
             {
                 var request = new DescribeLogDirsRequest { Topics = [], IncludeTiers = true };

@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security;
@@ -32,22 +33,27 @@ public sealed partial class AdminClient
             (added.PrincipalType, added.PrincipalName) = (renewer.PrincipalType, renewer.Name);
         }
 
-        var connection = await _cluster.ControllerAsync(cancellationToken).ConfigureAwait(false);
-        return await connection.RequestAsync(
-            request,
-            (CreateDelegationTokenResponse response) =>
-            {
-                ThrowOnError(response.ErrorCode, "delegation token", null);
-                return new DelegationTokenDescription(
-                    response.TokenId,
-                    ToPassword(response.Hmac),
-                    new KafkaPrincipal(response.PrincipalType, response.PrincipalName),
-                    [.. renewers ?? []],
-                    response.IssueTimestampMs,
-                    response.ExpiryTimestampMs,
-                    response.MaxTimestampMs);
-            },
-            cancellationToken).ConfigureAwait(false);
+        return await RetryAsync(AdminErrors.Change, AskAsync, cancellationToken).ConfigureAwait(false);
+
+        async Task<DelegationTokenDescription> AskAsync()
+        {
+            var connection = await _cluster.ControllerAsync(cancellationToken).ConfigureAwait(false);
+            return await connection.RequestAsync(
+                request,
+                (CreateDelegationTokenResponse response) =>
+                {
+                    ThrowOnError(response.ErrorCode, "delegation token", null);
+                    return new DelegationTokenDescription(
+                        response.TokenId,
+                        ToPassword(response.Hmac),
+                        new KafkaPrincipal(response.PrincipalType, response.PrincipalName),
+                        [.. renewers ?? []],
+                        response.IssueTimestampMs,
+                        response.ExpiryTimestampMs,
+                        response.MaxTimestampMs);
+                },
+                cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>The tokens that whoever asks may renew.</summary>
@@ -55,15 +61,20 @@ public sealed partial class AdminClient
     public async Task<IReadOnlyList<DelegationTokenDescription>> DescribeDelegationTokensAsync(
         CancellationToken cancellationToken = default)
     {
-        var connection = await _cluster.InformedAsync(cancellationToken).ConfigureAwait(false);
-        return await connection.RequestAsync(
-            new DescribeDelegationTokenRequest { Owners = null },
-            (DescribeDelegationTokenResponse response) =>
-            {
-                ThrowOnError(response.ErrorCode, "delegation tokens", null);
-                return response.Tokens.Select(ToDescription).ToList();
-            },
-            cancellationToken).ConfigureAwait(false);
+        return await RetryAsync(AdminErrors.Read, AskAsync, cancellationToken).ConfigureAwait(false);
+
+        async Task<List<DelegationTokenDescription>> AskAsync()
+        {
+            var connection = await _cluster.InformedAsync(cancellationToken).ConfigureAwait(false);
+            return await connection.RequestAsync(
+                new DescribeDelegationTokenRequest { Owners = null },
+                (DescribeDelegationTokenResponse response) =>
+                {
+                    ThrowOnError(response.ErrorCode, "delegation tokens", null);
+                    return response.Tokens.Select(ToDescription).ToList();
+                },
+                cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Lets a token live on.</summary>

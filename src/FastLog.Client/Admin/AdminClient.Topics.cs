@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -55,6 +56,7 @@ public sealed partial class AdminClient
         // Version 6 names topics in one list, those before it in another.
         DeleteTopicsRequest request = new() { TimeoutMs = _options.RequestTimeoutMs };
         return RetryAsync(
+            AdminErrors.Change,
             async () =>
             {
                 BrokerConnection connection = await _cluster.ControllerAsync(cancellationToken).ConfigureAwait(false);
@@ -106,12 +108,12 @@ public sealed partial class AdminClient
     {
         // Metadata keeps the topics that an answer does not name, so a client that lists again starts afresh.
         _cluster.ForgetTopics();
-        await _cluster.RefreshAsync(null, false, cancellationToken).ConfigureAwait(false);
+        await RefreshAsync(null, cancellationToken).ConfigureAwait(false);
         return [.. _cluster.Metadata.Topics.OrderBy(topic => topic.Name, StringComparer.Ordinal)];
     }
 
     /// <summary>One topic.</summary>
     /// <exception cref="KafkaException">UnknownTopicOrPartition, ...</exception>
     public Task<TopicMetadata> DescribeTopicAsync(string topic, CancellationToken cancellationToken = default) =>
-        RetryAsync(() => TopicAsync(topic, cancellationToken), cancellationToken);
+        RetryAsync(AdminErrors.Read, () => TopicAsync(topic, cancellationToken), cancellationToken);
 }

@@ -1,3 +1,4 @@
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -30,6 +31,7 @@ public sealed partial class AdminClient
         foreach (var broker in _cluster.Metadata.Brokers)
         {
             listings.AddRange(await RetryAsync(
+                AdminErrors.OfNamedBroker,
                 () => ListTransactionsAsync(broker.NodeId, request, cancellationToken), cancellationToken)
                 .ConfigureAwait(false));
         }
@@ -51,6 +53,7 @@ public sealed partial class AdminClient
         request.TransactionalIds.Add(transactionalId);
         var coordinator = new Coordinator(CoordinatorType.Transaction, transactionalId, _cluster, _options);
         return RetryAsync(
+            AdminErrors.Read,
             async () =>
             {
                 // Tells which broker the coordinator is.
@@ -93,6 +96,7 @@ public sealed partial class AdminClient
         foreach (var some in partitions.Distinct().Chunk(PartitionsPerRequestMax))
         {
             producers.AddRange(await RetryAsync(
+                brokerId is null ? AdminErrors.ReadOfLeader : AdminErrors.DescribeProducersOfBroker,
                 () => DescribeSomeProducersAsync(some, brokerId, cancellationToken), cancellationToken)
                 .ConfigureAwait(false));
         }
@@ -120,12 +124,13 @@ public sealed partial class AdminClient
         topic.Name = producer.Partition.Topic;
         topic.PartitionIndexes.Add(producer.Partition.Partition);
         return RetryAsync(
+            AdminErrors.ChangeOfLeader,
             async () =>
             {
                 var leader = await LeaderAsync(producer.Partition, cancellationToken).ConfigureAwait(false);
                 var response = await leader.RequestAsync(request, cancellationToken).ConfigureAwait(false);
-                ThrowOnError(
-                    response.Markers[0].Topics[0].Partitions[0].ErrorCode, producer.Partition.ToString(), null);
+                var error = response.Markers[0].Topics[0].Partitions[0].ErrorCode;
+                ThrowOnError(AdminErrors.FromLeader(error), producer.Partition.ToString(), null);
                 return true;
             },
             cancellationToken);
@@ -197,16 +202,17 @@ public sealed partial class AdminClient
         {
             var response = await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false);
             producers.AddRange(response.Topics.SelectMany(topic => topic.Partitions.SelectMany(partition =>
-                ProducersOf(new TopicAndPartition(topic.Name, partition.PartitionIndex), partition))));
+                ProducersOf(new(topic.Name, partition.PartitionIndex), partition, brokerId is null))));
         }
 
         return producers;
     }
 
     private static IEnumerable<ProducerDescription> ProducersOf(
-        TopicAndPartition name, DescribeProducersResponse.PartitionResponse partition)
+        TopicAndPartition name, DescribeProducersResponse.PartitionResponse partition, bool isOfLeader)
     {
-        ThrowOnError(partition.ErrorCode, name.ToString(), partition.ErrorMessage);
+        var error = isOfLeader ? AdminErrors.FromLeader(partition.ErrorCode) : partition.ErrorCode;
+        ThrowOnError(error, name.ToString(), partition.ErrorMessage);
         return partition.ActiveProducers.Select(producer => new ProducerDescription(
             name,
             producer.ProducerId,

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security.Authentication.Scram;
@@ -14,6 +15,7 @@ public sealed partial class AdminClient
     /// <exception cref="KafkaException">ClusterAuthorizationFailed, ...</exception>
     public Task<IReadOnlyList<UserDescription>> DescribeUsersAsync(CancellationToken cancellationToken = default) =>
         RetryAsync<IReadOnlyList<UserDescription>>(
+            AdminErrors.Read,
             async () =>
             {
                 var connection = await _cluster.InformedAsync(cancellationToken).ConfigureAwait(false);

@@ -7,7 +7,8 @@ namespace FastLog.Client;
 /// <summary>Creates, describes and changes what a cluster holds.</summary>
 /// <remarks>
 /// Thread-safe. Errors of single topics or partitions are thrown as <see cref="KafkaException"/>; what the broker says
-/// may be retried is retried until <see cref="ClientOptions.ApiTimeoutMs"/> has passed.
+/// may be retried is retried until <see cref="ClientOptions.ApiTimeoutMs"/> has passed. So is a question that got no
+/// response, unless it is for one particular broker. A change that got none throws, because it may have been made.
 /// </remarks>
 public sealed partial class AdminClient : IAsyncDisposable
 {
@@ -26,11 +27,21 @@ public sealed partial class AdminClient : IAsyncDisposable
     /// <summary>Closes the connections.</summary>
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
-    /// <summary>Sends a request to the broker that changes are sent to.</summary>
     private Task<TResponse> ChangeAsync<TResponse>(
         IRequest<TResponse> request, Func<TResponse, (ErrorCode Error, string? Text)> errorOf, string subject, CancellationToken cancellationToken)
         where TResponse : class, IResponse, new() =>
+        AskControllerAsync(AdminErrors.Change, request, errorOf, subject, cancellationToken);
+
+    /// <summary>Sends a request to the broker that changes are sent to.</summary>
+    private Task<TResponse> AskControllerAsync<TResponse>(
+        Func<ErrorCode, Reaction> reactionTo,
+        IRequest<TResponse> request,
+        Func<TResponse, (ErrorCode Error, string? Text)> errorOf,
+        string subject,
+        CancellationToken cancellationToken)
+        where TResponse : class, IResponse, new() =>
         RetryAsync(
+            reactionTo,
             async () =>
             {
                 BrokerConnection connection = await _cluster.ControllerAsync(cancellationToken).ConfigureAwait(false);
@@ -42,7 +53,8 @@ public sealed partial class AdminClient : IAsyncDisposable
 
     /// <summary>Tries until it works, fails for good, or has taken too long. That no broker can be reached at all is said
     /// at once.</summary>
-    private async Task<T> RetryAsync<T>(Func<Task<T>> attempt, CancellationToken cancellationToken)
+    private async Task<T> RetryAsync<T>(
+        Func<ErrorCode, Reaction> reactionTo, Func<Task<T>> attempt, CancellationToken cancellationToken)
     {
         RetryBackoff backoff = RetryBackoff.From(_options);
         long startedAt = _options.TimeProvider.GetTimestamp();
@@ -52,7 +64,7 @@ public sealed partial class AdminClient : IAsyncDisposable
             {
                 return await attempt().ConfigureAwait(false);
             }
-            catch (KafkaException e) when (ClusterErrors.Admin(e.ErrorCode) == Reaction.Retry
+            catch (KafkaException e) when (reactionTo(e.ErrorCode) == Reaction.Retry && !e.ReachedNoBroker
                 && _options.TimeProvider.GetElapsedTime(startedAt).TotalMilliseconds < _options.ApiTimeoutMs)
             {
                 await Task.Delay(backoff.After(failures), _options.TimeProvider, cancellationToken).ConfigureAwait(false);
@@ -61,6 +73,11 @@ public sealed partial class AdminClient : IAsyncDisposable
             await _cluster.RefreshAsync([], false, cancellationToken).ConfigureAwait(false);
         }
     }
+
+    /// <summary>Asks for the brokers, and for some topics or (null) all.</summary>
+    private Task<FrozenDictionary<string, ErrorCode>> RefreshAsync(
+        IReadOnlyCollection<string>? topics, CancellationToken cancellationToken) =>
+        RetryAsync(AdminErrors.Read, () => _cluster.RefreshAsync(topics, false, cancellationToken), cancellationToken);
 
     private async Task<TopicMetadata> TopicAsync(string topic, CancellationToken cancellationToken)
     {

@@ -118,7 +118,8 @@ internal sealed partial class ClusterClient : IAsyncDisposable
             }
         }
 
-        throw first!;
+        first!.ReachedNoBroker = true;
+        throw first;
     }
 
     public async ValueTask DisposeAsync()
