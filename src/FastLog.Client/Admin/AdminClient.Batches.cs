@@ -26,7 +26,7 @@ public sealed partial class AdminClient
     {
         var (waitMs, waitMsMax) = (BatchWaitMs, Math.Min(BatchWaitMsMax, _options.RequestTimeoutMs / 2));
         return RetryAsync<IReadOnlyList<StoredBatch>>(
-            AdminErrors.ReadOfLeader,
+            AdminErrors.Fetch,
             async () =>
             {
                 var answer = await FetchAsync(offset).ConfigureAwait(false);

@@ -43,12 +43,16 @@ internal static class AdminErrors
         _ => Change(error),
     };
 
-    /// <summary>ListOffsets, Fetch and DescribeProducers.</summary>
+    /// <summary>ListOffsets and DescribeProducers.</summary>
     public static Reaction ReadOfLeader(ErrorCode error) => error switch
     {
         ErrorCode.NetworkException or ErrorCode.RequestTimedOut => Reaction.Retry,
         _ => ChangeOfLeader(error),
     };
+
+    /// <summary>Stored batches, which Java's admin client cannot read. Callers count lost connections themselves.
+    /// </summary>
+    public static Reaction Fetch(ErrorCode error) => Change(error);
 
     /// <summary>Requests for one particular broker: its logs, configs, groups or transactions. No other broker can
     /// answer in its place, and whoever asks all brokers must not wait for one that is down.</summary>
