@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using FastLog.Configs.Spelling;
 using FastLog.Configs.Stored;
 
 namespace FastLog.Configs;
@@ -49,7 +50,7 @@ public sealed class BrokerConfigValues
         FrozenDictionary<string, ConfigOrigin>.Empty;
 
     /// <summary>What was given at start, with the keys of config providers, which no catalogue has.</summary>
-    private IReadOnlyDictionary<string, string> Written { get; init; } = None;
+    internal IReadOnlyDictionary<string, string> Written { get; private init; } = None;
 
     /// <summary>The defaults that count in place of the catalogue's on this node.</summary>
     internal IReadOnlyDictionary<string, string> OwnDefaults { get; private init; } = None;
@@ -160,7 +161,7 @@ public sealed class BrokerConfigValues
         {
             if (values.TryGetValue(name, out var value))
             {
-                return new ConfigSynonym(name, value, source);
+                return new ConfigSynonym(name, Plain(name, value), source);
             }
         }
 
@@ -182,7 +183,7 @@ public sealed class BrokerConfigValues
             {
                 if (values.TryGetValue(name, out var value))
                 {
-                    return value;
+                    return Plain(key, value);
                 }
             }
         }
@@ -268,6 +269,12 @@ public sealed class BrokerConfigValues
                 $"{key} has a placeholder (set {ConfigProviders.Key} in the properties of every broker)");
 
     private static string[] NamesOf(string name) => Synonyms.TryGetValue(name, out var names) ? names : [name];
+
+    // A value is stored as it was typed. Its readers need not know Java's spellings.
+    private static string Plain(string name, string value) =>
+        BrokerConfigDefinitions.Catalog.Find(name) is { } key && (key.IsNumber || key.Type == ConfigType.Boolean)
+            ? key.Normalize(value)
+            : JavaText.Trim(value);
 
     private static void CopyIfAbsent(Dictionary<string, string> values, string from, string to)
     {

@@ -13,8 +13,12 @@ internal static class Protection
     /// <summary>The key that names the stored protections without which a broker may start.</summary>
     public const string AllowedKey = "fastlog.allow.unusable.configs";
 
-    // What Java itself comes with: each does what FastLog does anyway.
-    private static readonly string[] StockOfJava = ["SunX509", "NewSunX509", "PKIX", "SunPKIX", "X509", "SunJSSE"];
+    // What Java and Kafka come with: each does what FastLog does anyway.
+    private static readonly string[] StockOfJava =
+    [
+        "SunX509", "NewSunX509", "PKIX", "SunPKIX", "X509", "SunJSSE",
+        "org.apache.kafka.common.security.ssl.DefaultSslEngineFactory",
+    ];
 
     /// <exception cref="ConfigException">Keys ask for it; the message names all of them.</exception>
     public static void Check(ServerProperties properties)
@@ -42,6 +46,21 @@ internal static class Protection
     public static string? WhyPlaceholderRefused(string name, string value) =>
         BrokerConfigDefinitions.Find(name)?.IsSensitive == true && ConfigProviders.HasPlaceholder(value)
             ? $"{name}: config providers are not used at run time (write the real value in place of ${{...}})"
+            : null;
+
+    /// <summary>Null unless Kafka would fill in a stored secret, otherwise the reason. Taken as it is, the
+    /// placeholder's text would be the password.</summary>
+    /// <param name="name">The key.</param>
+    /// <param name="value">Its stored value.</param>
+    /// <param name="file">The values of the broker's file.</param>
+    /// <param name="stored">All that is stored for the broker, which in Kafka may name more providers.</param>
+    public static string? WhyUnfilled(
+        string name, string value, BrokerConfigValues file, IEnumerable<KeyValuePair<string, string>> stored) =>
+        WhyPlaceholderRefused(name, value) is not null
+        && file.Written.Concat(stored).Where(pair => pair.Key == ConfigProviders.Key)
+            .SelectMany(pair => pair.Value.Split(',', StringSplitOptions.TrimEntries))
+            .Any(provider => value.Contains($"${{{provider}:", StringComparison.Ordinal))
+            ? "config providers fill placeholders only in the properties file"
             : null;
 
     /// <summary>Whether a value asks for anything.</summary>

@@ -6,6 +6,12 @@ namespace FastLog.Configs.Spelling;
 /// </summary>
 internal static class KafkaReadBack
 {
+    private static readonly string[] ReadAsTyped =
+    [
+        "follower.replication.throttled.replicas", "leader.replication.throttled.replicas", "min.insync.replicas",
+        "remote.storage.enable", "unclean.leader.election.enable",
+    ];
+
     /// <summary>Null when Kafka can read a value, otherwise the reason.</summary>
     /// <param name="key">The key.</param>
     /// <param name="text">The value as given.</param>
@@ -31,6 +37,19 @@ internal static class KafkaReadBack
             "The list must have no empty item",
         _ => null,
     };
+
+    /// <summary>
+    /// The text to store. Kafka accepts spaces and empty items for a few keys that it later reads without its parser.
+    /// With a space around <c>min.insync.replicas</c>, its controller fails whenever a leader changes.
+    /// </summary>
+    /// <param name="catalog">The keys of the resource.</param>
+    /// <param name="name">The key.</param>
+    /// <param name="text">The value as given. One that will be refused comes back unchanged.</param>
+    public static string ToStore(ConfigCatalog catalog, string name, string text) =>
+        (ReadAsTyped.Contains(name) || ReplicationConfig.ThrottleKeys.Contains(name))
+        && catalog.Find(name) is { } key && key.WhyRefused(text) is null
+            ? string.Join(',', text.Split(',').Select(JavaText.Trim).Where(item => item.Length > 0))
+            : text;
 
     // Java takes them for part of the value. Free text may have them.
     private static bool HasOtherSpaces(ConfigDefinition key, string text) =>

@@ -48,7 +48,7 @@ internal static class DynamicBrokerRules
             : null;
     }
 
-    /// <summary>Null when a key may get the value anew. A secret that is stored stays in force even if it looks like
+    /// <summary>Null when a key may get the value anew. A secret that is stored stays in force if it only looks like
     /// a placeholder, since earlier releases took it.</summary>
     public static Refusal? CheckChange(string name, string value, bool isForAll) =>
         Check(name, value, isForAll)

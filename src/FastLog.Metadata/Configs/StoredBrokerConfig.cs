@@ -19,7 +19,9 @@ internal static class StoredBrokerConfig
         Dictionary<Entry, string> leftOut = [];
         foreach (var one in stored)
         {
-            if (DynamicBrokerRules.WhyUnusable(one.Name, one.Value, one.IsForAll) is { } reason)
+            var reason = DynamicBrokerRules.WhyUnusable(one.Name, one.Value, one.IsForAll)
+                ?? Protection.WhyUnfilled(one.Name, one.Value, given.Values, forThis.Concat(forAll));
+            if (reason is not null)
             {
                 leftOut[one] = reason;
             }
@@ -111,7 +113,14 @@ internal static class StoredBrokerConfig
             || (!entry.IsForAll && (key.UpdateMode == ConfigUpdateMode.PerBroker || isOfListener || isListeners));
         var inFile = given.Values.SynonymsOf(key.Name) is [{ Value: { } value }, ..] ? value : key.Default ?? "";
         return countsInKafka && (isListeners || key.WithoutProtection is not null)
-            && key.Normalize(entry.Value) != key.Normalize(inFile);
+            && (isListeners
+                ? !ItemsOf(entry.Value).SetEquals(ItemsOf(inFile))
+                : key.Normalize(entry.Value) != key.Normalize(inFile));
+
+        // Neither the order of listeners nor the case of their names, hosts and protocols opens anything.
+        static HashSet<string> ItemsOf(string list) => new(
+            string.Concat(list.Where(c => c > ' ')).Split(',', StringSplitOptions.RemoveEmptyEntries),
+            StringComparer.OrdinalIgnoreCase);
     }
 
     private sealed record Entry(string Name, string Value, ConfigSource Source)

@@ -1,4 +1,5 @@
 using FastLog.Configs;
+using FastLog.Configs.Spelling;
 using FastLog.Metadata.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
@@ -152,7 +153,7 @@ public sealed partial class ControllerState
         switch (kind)
         {
             case ConfigOperationKind.Set:
-                values[name] = value!;
+                values[name] = KafkaReadBack.ToStore(catalog, name, value!);
                 return null;
             case ConfigOperationKind.Delete:
                 values.Remove(name);

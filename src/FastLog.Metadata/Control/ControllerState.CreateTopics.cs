@@ -1,3 +1,5 @@
+using FastLog.Configs;
+using FastLog.Configs.Spelling;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -119,7 +121,7 @@ public sealed partial class ControllerState
             }
             else
             {
-                overrides[name] = value;
+                overrides[name] = KafkaReadBack.ToStore(TopicConfigDefinitions.Catalog, name, value);
             }
         }
         if (nulls.Count > 0)

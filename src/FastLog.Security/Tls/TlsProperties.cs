@@ -69,7 +69,8 @@ public static class TlsProperties
         where TOptions : TlsOptions
     {
         ArgumentNullException.ThrowIfNull(find);
-        if (Given(find, "ssl.engine.factory.class") is { } factory)
+        if (Given(find, "ssl.engine.factory.class")
+            is { } factory and not "org.apache.kafka.common.security.ssl.DefaultSslEngineFactory")
         {
             throw Unusable("ssl.engine.factory.class", factory, "none, as FastLog runs no Java classes");
         }

@@ -211,6 +211,34 @@ public sealed class KafkaVerdictTests
     public void What_kafka_stores_and_cannot_act_on_is_refused(string kind, string key, string value) =>
         Assert.Equal(ErrorCode.InvalidConfig, Set(ResourceOf(kind), key, value).Result.Error);
 
+    [Theory]
+    [InlineData("topic", "min.insync.replicas", " 1\t", "1")]
+    [InlineData("topic", "unclean.leader.election.enable", "true ", "true")]
+    [InlineData("topic", "remote.storage.enable", " false", "false")]
+    [InlineData("topic", "leader.replication.throttled.replicas", " 0:1 ,, 1:2,", "0:1,1:2")]
+    [InlineData("topic", "follower.replication.throttled.replicas", "*,", "*")]
+    [InlineData("topic", "retention.ms", " 5", " 5")]
+    [InlineData("broker", "min.insync.replicas", "1\n", "1")]
+    [InlineData("broker", "leader.replication.throttled.rate", " 5", "5")]
+    public void What_kafka_reads_without_its_parser_is_stored_without_spaces(
+        string kind, string key, string value, string stored)
+    {
+        var image = Set(ResourceOf(kind), key, value).Image;
+
+        var values = kind == "topic" ? image.FindTopic("t")!.Overrides : image.FindConfigs(ResourceOf(kind));
+        Assert.Equal(stored, values[key]);
+    }
+
+    [Fact]
+    public void A_new_topics_minimum_of_replicas_is_stored_without_spaces()
+    {
+        var cluster = new TestCluster();
+
+        cluster.Create(new NewTopic { Name = "t", Configs = [new("min.insync.replicas", " 1")] });
+
+        Assert.Equal("1", cluster.Image.FindTopic("t")!.Overrides["min.insync.replicas"]);
+    }
+
     [Fact]
     public void A_list_does_not_grow_longer_than_a_record_can_hold()
     {

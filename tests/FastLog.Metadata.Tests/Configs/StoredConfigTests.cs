@@ -12,6 +12,16 @@ namespace FastLog.Metadata.Tests.Configs;
 /// </summary>
 public sealed class StoredConfigTests
 {
+    private const string JaasKey = "listener.name.sasl_plaintext.plain.sasl.jaas.config";
+    private const string PlainModule =
+        "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"a\" password=\"b\" user_a=\"b\"";
+
+    private static readonly string[] PlainLogin =
+    [
+        "listeners=SASL_PLAINTEXT://127.0.0.1:9092", "sasl.enabled.mechanisms=PLAIN",
+        "sasl.mechanism.inter.broker.protocol=PLAIN", $"{JaasKey}={PlainModule};",
+    ];
+
     private static readonly ConfigResource All = ConfigResource.AllBrokers;
     private static readonly ConfigResource Broker = new(ConfigResourceType.Broker, "1");
     private static readonly ConfigResource Topic = new(ConfigResourceType.Topic, "t");
@@ -219,6 +229,9 @@ public sealed class StoredConfigTests
     [InlineData("", "max.connections.per.ip.overrides", "no count", true)]
     [InlineData("", "max.connections.per.ip.overrides", "localhost:500", false)]
     [InlineData("1", "listeners", "PLAINTEXT://127.0.0.1:9092", false)]
+    [InlineData("1", "listeners", " plaintext://127.0.0.1:9092", false)]
+    [InlineData("1", "listeners", "PLAINTEXT://127.0.0.1:9092,SSL://:9093", true)]
+    [InlineData("1", "ssl.engine.factory.class", "org.apache.kafka.common.security.ssl.DefaultSslEngineFactory", false)]
     [InlineData("1", "authorizer.class.name", "com.example.Ignored", false)]
     [InlineData("", "ssl.client.auth", "required", false)]
     [InlineData("", "log.retention.ms", "long", false)]
@@ -233,6 +246,52 @@ public sealed class StoredConfigTests
         string[] advised = reason is null ? [] : [reason.Split("--override ")[1]];
         var given = BrokerConfig.Parse(ServerProperties.Empty.With(advised), "localhost").Config;
         Assert.Null(StoredBrokerConfig.WhyNotStart(new LiveBrokerConfig(given).In(_cluster.Image)));
+    }
+
+    [Fact]
+    public void The_files_listeners_in_another_order_do_not_stop_the_start()
+    {
+        Store(Broker, "listeners", "b://127.0.0.1:9094 , A://127.0.0.1:9092");
+        Store(Broker, "listener.security.protocol.map", "B : plaintext,A:PLAINTEXT");
+
+        Assert.Null(StoredBrokerConfig.WhyNotStart(WithFile(
+            "listeners=A://127.0.0.1:9092,B://127.0.0.1:9094",
+            "listener.security.protocol.map=A:PLAINTEXT,B:PLAINTEXT")));
+    }
+
+    [Fact]
+    public void Keys_of_a_login_have_javas_spellings()
+    {
+        Store(Broker, "sasl.mechanism.inter.broker.protocol", "\u0001PLAIN ");
+        Store(Broker, "listener.name.sasl_plaintext.sasl.kerberos.ticket.renew.window.factor", "0.5f");
+        Store(Broker, "sasl.login.refresh.buffer.seconds", "\u0663\u0660");
+
+        var values = WithFile(PlainLogin).Values;
+        Assert.Equal(ConfigSource.DynamicBroker, values.Get("sasl.mechanism.inter.broker.protocol").Source);
+        Assert.Equal("0.5", values.GetFor("SASL_PLAINTEXT", "sasl.kerberos.ticket.renew.window.factor"));
+        Assert.Equal("30", values.GetFor("SASL_PLAINTEXT", "sasl.login.refresh.buffer.seconds"));
+    }
+
+    [Theory]
+    [InlineData("env", null, true)]
+    [InlineData(null, "file, env", true)]
+    [InlineData(null, "file", false)]
+    [InlineData(null, null, false)]
+    public void A_placeholder_that_kafka_would_fill_does_not_become_a_password(
+        string? providersInFile, string? storedProviders, bool isRefused)
+    {
+        Store(All, "config.providers", storedProviders);
+        Store(Broker, JaasKey, $"{PlainModule} user_app=\"${{env:APP_PASSWORD}}\";");
+        string[] providers = providersInFile is null ? [] :
+        [
+            $"config.providers={providersInFile}",
+            "config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider",
+        ];
+
+        var config = WithFile([.. PlainLogin, .. providers]);
+        Assert.Equal(isRefused, StoredBrokerConfig.WhyNotStart(config) is not null);
+        Assert.Equal(
+            !isRefused, config.Values.Get(JaasKey).Value!.Contains("APP_PASSWORD", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -267,6 +326,10 @@ public sealed class StoredConfigTests
         _cluster.Apply(ControllerState.AlterQuotas(_cluster.Image, [deletion], validateOnly: false).Records);
         Assert.Empty(new LiveQuotas().In(_cluster.Image).Entities);
     }
+
+    private BrokerConfig WithFile(params string[] lines) =>
+        new LiveBrokerConfig(BrokerConfig.Parse(ServerProperties.Empty.With(lines), "localhost").Config)
+            .In(_cluster.Image);
 
     /// <summary>Null when the change is made, otherwise the reason.</summary>
     private string? Alter(ConfigResource resource, string key, string? value) => _cluster.Alter(new ConfigAlteration(
