@@ -23,6 +23,8 @@ internal static class KafkaReadBack
             when text.Contains("inf", StringComparison.OrdinalIgnoreCase)
                 && !text.Contains("Infinity", StringComparison.Ordinal) => "Not a number of type DOUBLE",
         (_, < 0L) when ReplicationConfig.ThrottleKeys.Contains(key.Name) => "Value must be at least 0",
+        (var name, 0L) when name.EndsWith("max.connections", StringComparison.Ordinal)
+            || name.EndsWith("max.connection.creation.rate", StringComparison.Ordinal) => "Value must be at least 1",
         ("leader.replication.throttled.replicas" or "follower.replication.throttled.replicas", string[] pairs)
             when Array.Exists(pairs, ThrottledReplicaList.IsTooLarge) =>
             "Partitions and broker ids must be no more than 2147483647",

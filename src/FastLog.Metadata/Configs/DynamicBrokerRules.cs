@@ -13,7 +13,9 @@ internal static class DynamicBrokerRules
     private static readonly string[] ThreadCounts =
     [
         "background.threads", "log.cleaner.threads", "num.io.threads", "num.network.threads",
-        "num.recovery.threads.per.data.dir", "num.replica.fetchers",
+        "num.recovery.threads.per.data.dir", "num.replica.fetchers", "remote.log.manager.copier.thread.pool.size",
+        "remote.log.manager.expiration.thread.pool.size", "remote.log.manager.follower.thread.pool.size",
+        "remote.log.reader.threads",
     ];
 
     /// <summary>Null when a key may have the value at run time.</summary>

@@ -63,13 +63,18 @@ public sealed class KafkaVerdictTests
         broker log.retention.ms | -1 -2 -9223372036854775808 1 | 0
         broker log.roll.jitter.ms | 0 | -1
         broker log.roll.ms | 1 | 0 -1
-        broker max.connection.creation.rate | 0 | -1
-        broker max.connections | 0 | -1
+        broker max.connection.creation.rate | 1 | 0 -1
+        broker max.connections | 1 | 0 -0 -1
+        broker listener.name.plaintext.max.connections | 1 | 0
         broker max.connections.per.ip | 1 | 0 -1
         broker max.connections.per.ip.overrides | localhost:5 db_1.zone-a:+5 10.0.0.7:-1 ::1:5 ::1:5,, | a a:b [::1]:5
         broker max.connections.per.ip.overrides | a:1,b:2 | a:1,,b:2 a/b:1 a:2147483648
         broker message.max.bytes | 0 | -1
         broker producer.id.expiration.ms | 1 | 0
+        broker remote.log.manager.copier.thread.pool.size | 5 20 | 4 21
+        broker remote.log.manager.expiration.thread.pool.size | 5 20 | 4 21
+        broker remote.log.manager.follower.thread.pool.size | 1 4 | 0 5
+        broker remote.log.reader.threads | 5 20 | 4 21
         broker com.example.reporter.url | anything |
         group consumer.heartbeat.interval.ms | 5000 15000 | 4999 15001
         group consumer.session.timeout.ms | 45000 60000 | 44999 60001
