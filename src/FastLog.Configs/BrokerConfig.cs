@@ -153,6 +153,9 @@ public sealed partial record BrokerConfig
     /// <summary><c>log.disk.iops</c>; 0 if unknown.</summary>
     internal long DiskIops { get; init; }
 
+    /// <summary><c>log.flush.latency.max.ms</c>.</summary>
+    internal int FlushLatencyMsMax { get; init; }
+
     /// <summary>log.cache.tail.bytes: how much of a segment's synced end stays in the page cache.</summary>
     public required int CachedTailBytes { get; init; }
 

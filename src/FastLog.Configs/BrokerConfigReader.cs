@@ -127,6 +127,7 @@ internal sealed partial class BrokerConfigReader
             FlushBackoffMs = Int("log.flush.backoff.ms"),
             DiskBytesPerSecond = Long("log.disk.bytes.per.second"),
             DiskIops = Long("log.disk.iops"),
+            FlushLatencyMsMax = Int("log.flush.latency.max.ms"),
             CachedTailBytes = Int("log.cache.tail.bytes") is >= 0 and var tailBytes ? tailBytes : int.MaxValue,
             AppendBufferBytes = Int("log.append.buffer.bytes"),
             IsDirectWriteEnabled = Flag("log.direct.write.enable"),

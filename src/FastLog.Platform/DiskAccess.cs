@@ -16,8 +16,8 @@ internal readonly ref struct DiskAccess
     /// <summary>Whether the thread is in a scope of <see cref="MemoryOnly"/>.</summary>
     public static bool IsMemoryOnly => _current.IsMemoryOnly;
 
-    /// <summary>Whether the thread does work that gets only what commits leave of the disk.</summary>
-    public static bool IsBackground => DiskShares.IsBackground(_current.Kind);
+    /// <summary>Whether the thread does work that no commit waits for.</summary>
+    public static bool IsBackground => _current.Kind.IsBackground();
 
     /// <summary>The ticket of the work that this thread does for an executor, or null.</summary>
     public static QueueProgress.Ticket? Ticket => _current.Ticket;

@@ -18,3 +18,10 @@ internal enum DiskClass
     /// <summary>Checkpoints, retention, deletions, compaction, scrubbing, uploads and moves.</summary>
     Maintenance,
 }
+
+/// <summary>Tells the classes of a disk's work apart.</summary>
+internal static class DiskClasses
+{
+    /// <summary>Whether the class is neither a commit nor its write-out.</summary>
+    public static bool IsBackground(this DiskClass kind) => kind >= DiskClass.Replica;
+}

@@ -1,3 +1,4 @@
+using FastLog.Platform.Sharing;
 using FastLog.Records;
 
 namespace FastLog.Platform;
@@ -15,21 +16,19 @@ internal sealed class DiskExecutor(string path) : IDiskQueue
     /// <summary>Enough to keep a disk's queue filled, and every core busy with checksums.</summary>
     public static readonly int ClassThreadsMax = Math.Max(8, Environment.ProcessorCount);
 
-    private const int ExpectedBytesMax = 2 * 1024 * 1024;
-
     // The executor whose work this thread is finishing. The thread is about to look for more, so nobody need be woken.
     [ThreadStatic]
     private static DiskExecutor? _finishing;
+
+    // What this thread had read when that was last counted; null unless it does background work.
+    [ThreadStatic]
+    private static long? _countedReadBytes;
 
     private readonly NodeEnvironment _environment = NodeEnvironment.Current;
     private readonly Lock _lock = new();
     private readonly DiskSchedule<(IDiskWork Work, QueueProgress.Ticket Ticket)> _schedule = new(ClassThreadsMax);
     private readonly long[] _movedAt = new long[Enum.GetValues<DiskClass>().Length];
     private readonly Stack<IWorker> _sleepers = [];
-    /// <summary>What the last piece of each class has read, which the next one is charged in advance.</summary>
-    private readonly long[] _expectedBytes = new long[Enum.GetValues<DiskClass>().Length];
-    private Func<DiskClass, TimeSpan>? _waitOf;
-    private ITimer? _alarm;
     private IWorker? _woken;
     private int _workersCount;
     private bool _isClosed;
@@ -106,6 +105,17 @@ internal sealed class DiskExecutor(string path) : IDiskQueue
     /// </summary>
     public DiskAccess Borrow() => DiskAccess.Add(this);
 
+    /// <summary>Counts for this disk what the calling thread has read for its piece of background work so far.
+    /// </summary>
+    public void CountReads()
+    {
+        if (_countedReadBytes is { } counted)
+        {
+            _countedReadBytes = ThreadReads.Bytes;
+            Device.CountBackground(_countedReadBytes.Value - counted);
+        }
+    }
+
     /// <summary>Lets the threads end when they are idle. Work that comes later is still done.</summary>
     public void Close()
     {
@@ -123,7 +133,7 @@ internal sealed class DiskExecutor(string path) : IDiskQueue
     // One worker at a time is woken, and it wakes the next. So a burst of short pieces needs few threads.
     private IWorker? TakeWorker()
     {
-        if (_woken is not null || FindDue() is null)
+        if (_woken is not null || _schedule.Next is null)
         {
             return null;
         }
@@ -142,44 +152,6 @@ internal sealed class DiskExecutor(string path) : IDiskQueue
     {
         IWorker? made = null;
         return made = _environment.CreateWorker("disk " + path, () => Turn(made!));
-    }
-
-    /// <summary>The class that may begin a piece now. One that has to wait for its share sets the alarm.</summary>
-    private DiskClass? FindDue()
-    {
-        if (_schedule.Next(_waitOf ??= waiting => Device.WaitOf(waiting, isQueued: true)) is not var (kind, wait))
-        {
-            return null;
-        }
-
-        if (wait == TimeSpan.Zero)
-        {
-            return kind;
-        }
-
-        _alarm ??= Device.Time.CreateTimer(_ => OnAlarm(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        _alarm.Change(wait, Timeout.InfiniteTimeSpan);
-        return null;
-    }
-
-    private void OnAlarm()
-    {
-        IWorker? worker;
-        lock (_lock)
-        {
-            // These pieces wait for their share and not for the disk, so they must not make it look stuck.
-            for (var kind = DiskClass.Replica; kind <= DiskClass.Maintenance; kind++)
-            {
-                foreach (var (_, ticket) in _schedule.WaitingOf(kind))
-                {
-                    ticket.Renew();
-                }
-            }
-
-            worker = TakeWorker();
-        }
-
-        Wake(worker);
     }
 
     private void Wake(IWorker? worker)
@@ -206,28 +178,25 @@ internal sealed class DiskExecutor(string path) : IDiskQueue
         DiskClass kind;
         (IDiskWork Work, QueueProgress.Ticket Ticket) piece;
         IWorker? next;
-        long expectedBytes;
         lock (_lock)
         {
             _woken = _woken == worker ? null : _woken;
-            if (FindDue() is not { } due)
+            if (_schedule.Next is not { } due)
             {
                 Rest(worker);
                 return Timeout.Infinite;
             }
 
-            Device.CountReads(due, expectedBytes = _expectedBytes[(int)due], isQueued: true);
             (kind, piece, next) = (due, _schedule.Begin(due), TakeWorker());
         }
 
         Wake(next);
-        var readBefore = ReadBytesOf(kind);
+        _countedReadBytes = kind.IsBackground() ? ThreadReads.Bytes : null;
         Run(kind, piece.Work, piece.Ticket);
-        var readBytes = ReadBytesOf(kind) - readBefore;
+        CountReads();
+        _countedReadBytes = null;
         lock (_lock)
         {
-            Device.CountReads(kind, readBytes - expectedBytes, isQueued: true);
-            _expectedBytes[(int)kind] = Math.Min(readBytes, ExpectedBytesMax);
             _schedule.End(kind);
             _movedAt[(int)kind] = _environment.Time.GetTimestamp();
         }
@@ -241,8 +210,6 @@ internal sealed class DiskExecutor(string path) : IDiskQueue
         _finishing = null;
         return 0;
     }
-
-    private static long ReadBytesOf(DiskClass kind) => DiskShares.IsBackground(kind) ? ThreadReads.Bytes : 0;
 
     private void Run(DiskClass kind, IDiskWork work, QueueProgress.Ticket ticket)
     {

@@ -17,35 +17,32 @@ internal sealed class DiskSchedule<T>(int runningMax)
     /// <summary>How many pieces run at a time over all classes.</summary>
     public int RunningMax => ClassesCount * runningMax;
 
-    /// <summary>The class whose piece begins next, and for how long it has to wait; null for none.</summary>
-    /// <param name="waitOf">What <see cref="DiskShares"/> says of a background class.</param>
-    public (DiskClass Kind, TimeSpan Wait)? Next(Func<DiskClass, TimeSpan> waitOf)
+    /// <summary>The class whose piece begins next; null for none.</summary>
+    public DiskClass? Next
     {
-        (DiskClass Kind, TimeSpan Wait)? next = null;
-        foreach (var kind in _order)
+        get
         {
-            if (_waiting[(int)kind].Count > 0 && _runningCounts[(int)kind] < runningMax && next?.Wait != TimeSpan.Zero)
+            foreach (var kind in _order)
             {
-                var wait = DiskShares.IsBackground(kind) ? waitOf(kind) : TimeSpan.Zero;
-                next = next?.Wait <= wait ? next : (kind, wait);
+                if (_waiting[(int)kind].Count > 0 && _runningCounts[(int)kind] < runningMax)
+                {
+                    return kind;
+                }
             }
-        }
 
-        return next;
+            return null;
+        }
     }
 
     /// <summary>Whether a further piece of the class would have to wait for others.</summary>
     public bool IsFull(DiskClass kind) => _runningCounts[(int)kind] + _waiting[(int)kind].Count >= runningMax;
-
-    /// <summary>The pieces of a class that have not begun. The caller only reads them.</summary>
-    public Queue<T> WaitingOf(DiskClass kind) => _waiting[(int)kind];
 
     public void Add(DiskClass kind, T piece) => _waiting[(int)kind].Enqueue(piece);
 
     /// <summary>Takes the oldest piece of the class that is <see cref="Next"/>.</summary>
     public T Begin(DiskClass kind)
     {
-        if (DiskShares.IsBackground(kind))
+        if (kind.IsBackground())
         {
             _order.Remove(kind);
             _order.Add(kind);

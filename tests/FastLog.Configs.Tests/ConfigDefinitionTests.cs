@@ -81,6 +81,7 @@ public sealed class ConfigDefinitionTests
             "log.flush.backoff.ms",
             "log.flush.journal.bytes",
             "log.flush.journal.dir",
+            "log.flush.latency.max.ms",
             "log.index.cache.bytes",
             "log.scrub.io.max.bytes.per.second",
             "log.scrub.period.ms",

@@ -1,5 +1,5 @@
 using FastLog.Configs;
-using FastLog.Platform;
+using FastLog.Platform.Sharing;
 using FastLog.Replication.Repair;
 
 namespace FastLog.Replication.Tests;
@@ -33,19 +33,20 @@ public sealed class ScrubScheduleTests
     }
 
     [Theory]
-    [InlineData(125e6, true, 500_000)]
-    [InlineData(125e6, false, CopyService.BytesMax)]
-    [InlineData(0, true, CopyService.BytesMax)]
-    public void A_step_beside_commits_is_one_piece_of_a_limited_device(double limit, bool hasCommits, int stepBytes)
+    [InlineData(true, 500_000)]
+    [InlineData(false, CopyService.BytesMax)]
+    public void A_step_beside_commits_is_one_piece(bool hasCommits, int stepBytes)
     {
         var device = new DiskDevice(new ManualClock());
-        device.Assume(new(limit, 0));
+        device.Assume(new(125e6, 0));
         if (hasCommits)
         {
-            device.NoteCommit(seconds: 0.001);
+            device.NoteStep(device.Now, isJournal: true);
         }
 
-        Assert.Equal(stepBytes, ScrubSchedule.StepBytes(Defaults.ScrubBytesPerSecondMax, device));
+        var pieceBytes = device.PieceBytesOf(BacklogKind.Scrubbing);
+
+        Assert.Equal(stepBytes, ScrubSchedule.StepBytes(Defaults.ScrubBytesPerSecondMax, pieceBytes));
     }
 
     [Theory]

@@ -1,14 +1,16 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.ExceptionServices;
 using FastLog.Platform;
+using FastLog.Platform.Sharing;
 using FastLog.Protocol;
 using FastLog.Replication.Partitions;
+using FastLog.Storage.Segments;
 
 namespace FastLog.Broker.Delayed;
 
 /// <summary>
-/// One read of records that are not in memory, on a thread of their disk. The object is used again for the
-/// connection's next read.
+/// One read of records that may not be in memory, on a thread of their disk. Bytes that the page cache lacks are loaded
+/// first, in turns with other late readers. The object is used again for the connection's next read.
 /// </summary>
 internal sealed class ColdRead(ColdReads owner) : IDiskWork
 {
@@ -16,6 +18,8 @@ internal sealed class ColdRead(ColdReads owner) : IDiskWork
 
     private LogRead _records;
     private ExceptionDispatchInfo? _failure;
+    private PageLoad? _load;
+    private bool _isLoaded;
 
     public ReadQuery Query { get; private set; }
 
@@ -37,7 +41,7 @@ internal sealed class ColdRead(ColdReads owner) : IDiskWork
     public void Prepare(in ReadQuery query, DiskClass kind, long nowMs)
     {
         (Query, Disk, Kind, State, SinceMs) = (query, query.Partition.Disk, kind, ReadState.Awaited, nowMs);
-        (_records, _failure) = (new LogRead(ErrorCode.NotLeaderOrFollower, endOffset: -1), null);
+        (_records, _failure, _isLoaded) = (new LogRead(ErrorCode.NotLeaderOrFollower, endOffset: -1), null, false);
     }
 
     public void Begin()
@@ -75,7 +79,9 @@ internal sealed class ColdRead(ColdReads owner) : IDiskWork
 
         try
         {
-            _records = Query.ReadFromDisk(owner.SendsFromFiles);
+            var backlog = Kind == DiskClass.Replica ? BacklogKind.Followers : BacklogKind.Consumers;
+            _load = _isLoaded ? null : Query.FindLoad(backlog);
+            _records = _load is null ? Query.ReadFromDisk(owner.SendsFromFiles) : _records;
         }
         catch (Exception failure)
         {
@@ -83,7 +89,24 @@ internal sealed class ColdRead(ColdReads owner) : IDiskWork
         }
     }
 
-    void IDiskWork.Finish() => owner.OnFinished(this);
+    void IDiskWork.Finish()
+    {
+        if (_load is { } load)
+        {
+            (_load, _isLoaded) = (null, true);
+            _ = LoadAndBeginAsync(load);
+        }
+        else
+        {
+            owner.OnFinished(this);
+        }
+    }
+
+    private async Task LoadAndBeginAsync(PageLoad load)
+    {
+        await load.RunAsync(Kind, () => IsWanted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Begin();
+    }
 
     // It waits outside of the queue of a disk that hangs, so clients that connect again and again leave nothing there.
     private async Task QueueLaterAsync()

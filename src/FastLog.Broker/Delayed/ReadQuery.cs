@@ -1,4 +1,6 @@
+using FastLog.Platform.Sharing;
 using FastLog.Replication.Partitions;
+using FastLog.Storage.Segments;
 
 namespace FastLog.Broker.Delayed;
 
@@ -8,6 +10,8 @@ internal readonly record struct ReadQuery(
 {
     public bool TryReadFromMemory(out LogRead records) =>
         Partition.TryReadFromMemory(Offset, BytesMax, Isolation, AtLeastOneBatch, out records);
+
+    public PageLoad? FindLoad(BacklogKind kind) => Partition.FindLoad(Offset, BytesMax, Isolation, kind);
 
     public LogRead ReadFromDisk(bool sendsFromFiles) => sendsFromFiles
         ? Partition.Read(Offset, BytesMax, Isolation, AtLeastOneBatch)

@@ -2,6 +2,7 @@ using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Records;
 using FastLog.Replication.Partitions;
+using FastLog.Storage.Segments;
 
 namespace FastLog.Broker.Shares;
 
@@ -71,7 +72,9 @@ internal sealed partial class LedSharePartition
         var reader = new ShareLogReader(_partition, isolation);
         try
         {
-            await _partition.Disk.RunAsync(DiskClass.Consumer, () => reader.Find(offset)).ConfigureAwait(false);
+            await PageLoad.RunBeforeAsync(
+                _partition.Disk, DiskClass.Consumer, () => reader.FindLoad(offset), () => reader.Find(offset))
+                .ConfigureAwait(false);
             lock (_gate)
             {
                 _diskRead = null;

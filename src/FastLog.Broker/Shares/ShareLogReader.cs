@@ -1,9 +1,11 @@
 using FastLog.Coordination.Share;
 using FastLog.Platform;
+using FastLog.Platform.Sharing;
 using FastLog.Protocol;
 using FastLog.Records;
 using FastLog.Replication.Partitions;
 using FastLog.Storage;
+using FastLog.Storage.Segments;
 
 namespace FastLog.Broker.Shares;
 
@@ -115,6 +117,10 @@ internal sealed class ShareLogReader(Partition partition, ReadIsolation isolatio
         return (firstOffset > batch.Header.BaseOffset || lastOffset < batch.Header.LastOffset)
             && _slicer.TryOpen(batch);
     }
+
+    /// <summary>On a thread of the disk: what finding an offset must load in turns first; null for nothing.</summary>
+    public PageLoad? FindLoad(long offset) =>
+        partition.FindLoad(offset, DiskReadBytesMax, isolation, BacklogKind.Consumers);
 
     private bool TryRead(long offset)
     {

@@ -1,5 +1,4 @@
-using FastLog.Storage;
-using FastLog.Storage.Flushing.Planning;
+using FastLog.Platform.Sharing;
 
 namespace FastLog.Cluster.Capacity;
 
@@ -16,11 +15,6 @@ namespace FastLog.Cluster.Capacity;
 internal readonly record struct DiskDemand(
     double CommittedBytes, double CommitBytes, int JournalCopies, double StreamedBytes)
 {
-    private const int PlansCount = 50;
-
-    // This mean was measured on a capped volume. Short ends and the file system's own writes keep it below 256 KiB.
-    private const double LargeWriteBytes = 170_000;
-
     private static readonly PlannerScale Scale = PlannerScale.Real;
 
     public double Bytes => CommittedBytes + StreamedBytes;
@@ -28,26 +22,11 @@ internal readonly record struct DiskDemand(
     /// <summary>The share of a limit that is needed with the best division between journal and segments.</summary>
     public double ShareOf(DiskAmount limit)
     {
-        var mayUseJournal = JournalCopies > 0 && CommitBytes <= Scale.EntryBytesMax;
-        var least = double.PositiveInfinity;
-        for (var plan = 0; plan <= (mayUseJournal ? PlansCount : 0); plan++)
-        {
-            var cost = CostWith(CommittedBytes * plan / PlansCount);
-            least = Math.Min(least, Math.Max(Share(cost.Bytes, limit.Bytes), Share(cost.Operations, limit.Operations)));
-        }
-
-        return least;
-
-        static double Share(double needed, double most) => most > 0 ? needed / most : 0;
-    }
-
-    private DiskAmount CostWith(double journaledBytes)
-    {
-        var direct = CommitCost.ToSegment(Math.Max(1, (long)CommitBytes), Scale);
-        var directCount = (CommittedBytes - journaledBytes) / direct.RecordBytes;
-        var largeBytes = StreamedBytes + (JournalCopies * journaledBytes);
-        return new(
-            largeBytes + (directCount * direct.DeviceBytes),
-            (largeBytes / LargeWriteBytes) + (directCount * direct.Writes));
+        var (streamed, commitBytes) = (DiskCost.OfStream(StreamedBytes, Scale), Math.Max(1, CommitBytes));
+        var direct = streamed + (DiskCost.ToSegment(commitBytes, Scale) * (CommittedBytes / commitBytes));
+        var journaled = JournalCopies > 0 && CommitBytes <= Scale.SmallCommitBytesMax
+            ? streamed + DiskCost.OfStream(JournalCopies * CommittedBytes, Scale)
+            : direct;
+        return DiskCost.LeastShare(journaled, direct, new DiskLimit(limit.Bytes, limit.Operations));
     }
 }

@@ -13,7 +13,7 @@ internal sealed record DiskTraffic(string Name, DiskDemand Demand)
     /// <summary>The device's own rates; null if the device is unknown.</summary>
     public DeviceSample? Device { get; init; }
 
-    /// <summary>The limit from the configuration, which counts reads and writes together.</summary>
+    /// <summary>The limit from the configuration, for reads and writes together, unless it was disproved.</summary>
     public DiskAmount ConfiguredLimit { get; init; }
 
     /// <summary>The highest limit that the model of one of its log directories has.</summary>
@@ -53,7 +53,7 @@ internal sealed record DiskTraffic(string Name, DiskDemand Demand)
         return new DiskTraffic(name, demand)
         {
             Device = RatesOfDevice(window, paths[0]),
-            ConfiguredLimit = window.After.DiskLimit,
+            ConfiguredLimit = own.Exists(path => all[path].ContradictsSettings) ? default : window.After.DiskLimit,
             LearnedLimit = own.Select(path => all[path].LearnedLimit).DefaultIfEmpty().MaxBy(limit => limit.Bytes),
             IsAlwaysCommitting = commitsCount > 0 && own.Exists(path => all[path].BusyShare >= SaturatedShareMin),
             BatchBytes = appended.BatchBytes,

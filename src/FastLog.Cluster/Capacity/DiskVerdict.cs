@@ -1,4 +1,4 @@
-using FastLog.Platform;
+using FastLog.Platform.Sharing;
 using static System.FormattableString;
 
 namespace FastLog.Cluster.Capacity;

@@ -58,6 +58,7 @@ internal sealed record NodeSample(double AtSeconds)
         {
             LearnedLimit = new(directory.Disk.Device.Limit.Bytes, directory.Disk.Device.Limit.Requests),
             BusyShare = directory.CommitLoad.BusyShare,
+            ContradictsSettings = directory.DiskLimit.ContradictsSettings,
         };
     }
 }
@@ -75,8 +76,11 @@ internal sealed record DirectorySample(
     double SaturatedSeconds,
     Dictionary<TopicPartition, Work> Appended)
 {
-    /// <summary>What the model of its device says that the device can do in a second.</summary>
+    /// <summary>What its device can do in a second, as the plan of its commits takes it.</summary>
     public DiskAmount LearnedLimit { get; init; }
+
+    /// <summary>Whether the device was measured to do much more or less than the configuration says.</summary>
+    public bool ContradictsSettings { get; init; }
 
     /// <summary>The share of the recent time in which a commit was under way.</summary>
     public double BusyShare { get; init; }

@@ -1,5 +1,5 @@
+using FastLog.Platform.Sharing;
 using FastLog.Storage;
-using FastLog.Storage.Flushing.Planning;
 
 namespace FastLog.Cluster.Health;
 

@@ -1,3 +1,4 @@
+using FastLog.Cluster.Node;
 using FastLog.Configs;
 using FastLog.Platform;
 using FastLog.Replication.Partitions;
@@ -25,11 +26,15 @@ internal sealed class NodeMaintenance(
 
     private readonly List<Job> _jobs = [];
 
+    /// <summary>Tells the disks of their backlogs; null where nobody does.</summary>
+    public NodeBacklogs? Backlogs { get; init; }
+
     public void Start(Func<BrokerConfig> config, TimeProvider time)
     {
         var given = config();
         ConfigureDisks(given);
         InMemory(ShortPeriodMs, () => ConfigureDisks(config()));
+        InMemory(ShortPeriodMs, () => Backlogs?.Measure());
         InMemory(ShortPeriodMs, FlushOverdue);
         InMemory(ShortPeriodMs, replicas.RetryIncomplete);
         InMemory(ShortPeriodMs, replicas.GiveUpDamaged);
@@ -122,6 +127,7 @@ internal sealed class NodeMaintenance(
         foreach (var directory in directories)
         {
             directory.DiskLimit.Configure(new(config.DiskBytesPerSecond, config.DiskIops));
+            directory.Disk.Device.BoundLatency(config.FlushLatencyMsMax);
         }
     }
 

@@ -153,7 +153,10 @@ internal sealed class NodeParts
                 : null,
             Moves = moves,
             Cleaner = cleaner,
-            Maintenance = new NodeMaintenance(opened, replicas, loggers.CreateLogger<NodeMaintenance>()),
+            Maintenance = new NodeMaintenance(opened, replicas, loggers.CreateLogger<NodeMaintenance>())
+            {
+                Backlogs = new NodeBacklogs(opened, replicas, cleaner, tiering),
+            },
             Network = network,
             Apis = apis,
             Channel = channel,

@@ -57,10 +57,14 @@ internal static class LogKeys
             + "acknowledged records, so it must last like log.dirs. Unset, each lies in its log directory.").Used(),
         LongKey("log.disk.bytes.per.second", "0", AtLeast(0), Low, ClusterWide,
             "FastLog's own: the bytes per second that each disk of the broker can read and write; 0 if unknown. "
-            + "Scheduling starts from it and follows measurements. Capacity estimates and failover use it.").Used(),
+            + "Scheduling and capacity estimates start from it, and follow measurements that contradict it. Failover "
+            + "uses it too.").Used(),
         LongKey("log.disk.iops", "0", AtLeast(0), Low, ClusterWide,
             "FastLog's own: the reads and writes per second that each disk of the broker can do; 0 if unknown. "
-            + "Scheduling starts from it and follows measurements. Capacity estimates use it.").Used(),
+            + "Scheduling and capacity estimates start from it, and follow measurements that contradict it.").Used(),
+        IntKey("log.flush.latency.max.ms", "100", Between(0, 1000), Medium, ClusterWide,
+            "FastLog's own: the produce latency up to which a full disk may make its group commits longer, so that it "
+            + "writes records once instead of twice. Lower values leave less of the disk for backlogs.").Used(),
         IntKey("log.flush.backoff.ms", "0", Between(0, 100), Medium, ReadOnly,
             "FastLog's own: minimum time between the starts of two group commits. Small writes then share more syncs "
             + "and cost less, and each may wait up to that much longer for its acknowledgement.").Used(),

@@ -19,6 +19,7 @@ internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor d
 
     private readonly ReplicationContext _context = owner.Context;
     private readonly Queue<(IFollower Follower, FetchAsk Ask, FetchResponse.PartitionData Data)> _parts = [];
+    private readonly List<PartitionLog> _unsynced = [];
     private Task _earlierSync = Task.CompletedTask;
     private CommitBarrier? _barrier;
     private TaskCompletionSource? _turn;
@@ -31,6 +32,9 @@ internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor d
 
     /// <summary>Bytes of records that came from the leader.</summary>
     public long FetchedBytes => Volatile.Read(ref _fetchedBytes);
+
+    /// <summary>The bytes of the last answer that a commit takes to the disk.</summary>
+    public long SyncedBytes { get; private set; }
 
     /// <summary>The partitions whose offsets the last answer refused.</summary>
     public List<IFollower> OutOfRange { get; } = [];
@@ -52,6 +56,8 @@ internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor d
     {
         var barrier = new CommitBarrier(_context.Background);
         (_barrier, _earlierSync, _appends, _admission) = (barrier, earlierSync, default, null);
+        SyncedBytes = 0;
+        _unsynced.Clear();
         _parts.Clear();
         OutOfRange.Clear();
         if (Split(response, session) == AnswerCost.Memory)
@@ -74,6 +80,11 @@ internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor d
 
         return barrier;
     }
+
+    /// <summary>Sends the rest of the last answer to the disk, which went to logs without syncs.</summary>
+    public Task WriteBackAsync() => _unsynced.ToArray() is [_, ..] logs
+        ? disk.RunAsync(DiskClass.Replica, () => Array.ForEach(logs, WriteBackUnlessMoved))
+        : Task.CompletedTask;
 
     [SuppressMessage("Design", "CA1031", Justification = "The round fails, and its partitions are fetched again.")]
     void IDiskWork.Run()
@@ -172,9 +183,26 @@ internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor d
         {
             Count(follower, sizeInBytes);
             _barrier!.Add(follower, follower.Replica.Log.LogEndOffset);
+            if (follower.Replica.Log.Config.SyncsBeforeAck)
+            {
+                SyncedBytes += sizeInBytes;
+            }
+            else
+            {
+                _unsynced.Add(follower.Replica.Log);
+            }
+
             _appends.Bytes += sizeInBytes;
             _appends.Count++;
             _appends.HasFault |= _context.Ailments.Find(follower.Replica.Image, _context.NodeId) is not null;
+        }
+    }
+
+    private void WriteBackUnlessMoved(PartitionLog log)
+    {
+        if (log.Disk == disk)
+        {
+            log.WriteBack();
         }
     }
 

@@ -34,6 +34,7 @@ internal sealed partial class FollowerReplica : IFollowerRole, IFollower, ILogLi
     private long _leaderLogStart = -1;
     private long _doubtedOffset = -1;
     private long _blockedOffset = -1;
+    private LagScale _lagScale;
     private bool _isStopped;
     private bool _isInSync;
 
@@ -75,6 +76,17 @@ internal sealed partial class FollowerReplica : IFollowerRole, IFollower, ILogLi
         !_isInSync && Replica.Settings.FollowerThrottledReplicas.Includes(Replica.Index, _context.NodeId);
 
     public long Lag => Math.Max(0, Volatile.Read(ref _leaderHighWatermark) - Log.LogEndOffset);
+
+    public long BacklogBytes
+    {
+        get
+        {
+            _lagScale = _state.IsCaughtUp
+                ? default
+                : _lagScale.After(Log.LogStartOffset, Log.LogEndOffset, Log.SizeInBytes);
+            return (long)(Lag * _lagScale.BytesPerOffset);
+        }
+    }
 
     public bool RefusesLeader => _state.RefusesLeader;
 

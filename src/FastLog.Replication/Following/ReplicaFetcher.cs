@@ -1,5 +1,6 @@
 using FastLog.Configs;
 using FastLog.Platform;
+using FastLog.Platform.Sharing;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Replication.Context;
@@ -20,10 +21,10 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     private const int CatchUpWaitMs = 10;
 
     private const int ThrottledPauseMs = 100;
-    private const int CatchUpPiecesMax = 4;
 
-    // The lanes of other leaders use the same share, and could get ahead of this one every time.
-    private const int ShareWaitMsMax = 500;
+    // An answer is on its way to the disk for a whole round of commits, in which a reader gets several turns. So it may
+    // have so many pieces' worth of bytes. Two answers share the class's room, and so no round goes without one.
+    private const int PiecesPerAnswer = 4;
 
     // A round passes over partitions that are synced and got no news. What changes them without an answer, such as
     // their own retention, is found by a look at all of them. An idle fetch waits longer than this anyway.
@@ -74,7 +75,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     // Those of the same share, by their lane.
     private ReplicaFetcher[] Lanes { get; set; } = [];
 
-    /// <summary>Whether the lane gets only what the disk has left, because no producer waits for it.</summary>
+    /// <summary>Whether the lane is background work for the disk, because no producer waits for it.</summary>
     private bool YieldsToCommits => _lane == FetchLane.CatchUp && _followers.Count > 0
         && !_followers.Exists(static follower => follower is FollowerReplica { HoldsUpProducers: true });
 
@@ -151,7 +152,6 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
                 continue;
             }
 
-            await WaitForShareAsync().ConfigureAwait(false);
             if (_connection is { IsOpen: false })
             {
                 // The leader closes the connection of a lane that had nothing to fetch for long. That is no failure.
@@ -189,19 +189,12 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         await DisconnectAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Waits in short steps, because producers may wait for a partition that arrives meanwhile.</summary>
-    private async ValueTask WaitForShareAsync()
-    {
-        var untilMs = _context.NowMs + ShareWaitMsMax;
-        while (YieldsToCommits && _context.NowMs < untilMs && !_stopping.IsCancellationRequested
-            && !_followers.Exists(static follower => follower is FollowerReplica { IsBusyInSync: true })
-            && _disk.Device.WaitOf(DiskClass.Replica).TotalMilliseconds is > 0 and var waitMs)
-        {
-            var step = TimeSpan.FromMilliseconds(Math.Min(waitMs, CatchUpWaitMs));
-            await Task.Delay(step, _context.Time).ConfigureAwait(false);
-            TakeArrivals();
-        }
-    }
+    /// <summary>Waits until the disk may get an answer, unless producers wait for one of its partitions.</summary>
+    private ValueTask<DiskTurn> TakeTurnAsync() =>
+        YieldsToCommits && !_followers.Exists(static follower => follower is FollowerReplica { IsBusyInSync: true })
+        && _response.Responses.Any(static topic => topic.Partitions.Any(static data => data.Records.SizeInBytes > 0))
+            ? new(_disk.Device.TakeTurnAsync(BacklogKind.Replicas, _disk.Device.PieceBytesOf(BacklogKind.Replicas) / 2))
+            : default;
 
     private void TakeArrivals()
     {
@@ -328,16 +321,10 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             busySince ??= _context.Time.GetTimestamp();
             _session.OnResponse(_response);
             using var ticket = _owner.Progress.Begin(_disk.Path);
-            var fetchedBefore = FetchedBytes;
-            var barrier = await _writer.WriteAsync(_response, _session, _window.LastSync).ConfigureAwait(false);
-            if (_lane == FetchLane.CatchUp)
-            {
-                _disk.Device.Charge(DiskClass.Replica, FetchedBytes - fetchedBefore);
-            }
-
+            var sync = await WriteAnswerAsync().ConfigureAwait(false);
             var canReport = _response.TakesSyncReports && _lane == FetchLane.Tail && _writer.IsWorthReport
                 && _reporter.GetReady(_context.NowMs);
-            _window.OnAnswer(barrier.WhenCommitted(), _response.HasMore, canReport);
+            _window.OnAnswer(sync, _response.HasMore, canReport);
             Volatile.Write(ref _busyTimestamps, _busyTimestamps + _context.Time.GetTimestamp() - busySince.Value);
         }
 
@@ -357,6 +344,29 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         if (_writer.OutOfRange.Count > 0)
         {
             await AskRangesAsync(connection, _writer.OutOfRange).ConfigureAwait(false);
+        }
+    }
+
+    /// <returns>What completes when the answer is on the disk.</returns>
+    private async ValueTask<Task> WriteAnswerAsync()
+    {
+        var turn = await TakeTurnAsync().ConfigureAwait(false);
+        var written = Task.CompletedTask;
+        try
+        {
+            var barrier = await _writer.WriteAsync(_response, _session, _window.LastSync).ConfigureAwait(false);
+            var sync = written = barrier.WhenCommitted();
+            if (YieldsToCommits)
+            {
+                _disk.Device.CountCopied(_writer.SyncedBytes);
+                written = _disk.Device.HasCommits ? Task.WhenAll(sync, _writer.WriteBackAsync()) : sync;
+            }
+
+            return sync;
+        }
+        finally
+        {
+            turn.EndAfter(written);
         }
     }
 
@@ -383,9 +393,10 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         var waitMs = _window.MayWaitAtLeader ? Math.Clamp(retryAtMs - _context.NowMs, 1, options.FetchWaitMsMax) : 0;
         request.MaxWaitMs = (int)(_lane == FetchLane.CatchUp ? Math.Min(waitMs, CatchUpWaitMs) : waitMs);
         request.MinBytes = options.FetchBytesMin;
-        // Other commits wait while the disk takes an answer. A mirror needs large ones all the same, for its distance.
-        request.MaxBytes = YieldsToCommits && !_owner.IsForMirror
-            ? Math.Min(options.FetchBytesMax, CatchUpPiecesMax * _disk.Device.PieceBytes)
+        // Other commits wait while the disk takes an answer. A mirror needs large ones for its distance, and gets them
+        // until the disk is full.
+        request.MaxBytes = YieldsToCommits && (!_owner.IsForMirror || _disk.Device.Plan.WritesOnce)
+            ? Math.Min(options.FetchBytesMax, PiecesPerAnswer * _disk.Device.PieceBytesOf(BacklogKind.Replicas))
             : options.FetchBytesMax;
         if (version >= 15)
         {

@@ -87,7 +87,10 @@ internal sealed class ReplicaMove(
     {
         try
         {
-            var copiedBytes = _copy!.Copy(RunBytesMax) ?? 0;
+            // A run is read and written before the next one begins. So it needs no turn, in which it would keep others
+            // from one disk while the other one hangs.
+            var runBytes = Math.Min(PieceBytesOf(source), PieceBytesOf(destination));
+            var copiedBytes = _copy!.Copy(runBytes) ?? 0;
             if (_copy.IsNear)
             {
                 Finish(_copy, source);
@@ -142,6 +145,11 @@ internal sealed class ReplicaMove(
             GiveUp(keepsFolder: true);
         }
     }
+
+    private static int PieceBytesOf(LogDirectory directory) =>
+        directory.Disk.Device is { HasCommits: true } device
+            ? Math.Min(RunBytesMax, device.Plan.PieceBytes)
+            : RunBytesMax;
 
     private void Finish(FutureLog copy, LogDirectory source)
     {

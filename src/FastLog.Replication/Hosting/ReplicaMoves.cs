@@ -330,6 +330,7 @@ internal sealed class ReplicaMoves(
         {
             using var access = source.Disk.Borrow();
             step();
+            source.Disk.CountReads();
         });
     }
 }

@@ -18,6 +18,9 @@ internal interface IFollowerRole
     /// <summary>By how many committed records it is behind the leader.</summary>
     long Lag { get; }
 
+    /// <summary>About how many bytes it has yet to catch up with; 0 once it has. One caller at a time.</summary>
+    long BacklogBytes { get; }
+
     /// <summary>Whether the leader lacks records that are committed here, and is not followed for that.</summary>
     bool RefusesLeader { get; }
 

@@ -1,7 +1,9 @@
 using FastLog.Platform;
+using FastLog.Platform.Sharing;
 using FastLog.Protocol;
 using FastLog.Records;
 using FastLog.Storage;
+using FastLog.Storage.Segments;
 using FastLog.Tiering;
 
 namespace FastLog.Replication.Partitions;
@@ -162,6 +164,11 @@ public sealed partial class Partition
 
     /// <summary>The idempotent producers that the log knows.</summary>
     public IReadOnlyList<ActiveProducer> ActiveProducers() => Log.ActiveProducers();
+
+    /// <summary>What a <see cref="Read"/> needs from the partition's disk, which must be the caller's; null for
+    /// nothing that has to take turns.</summary>
+    internal PageLoad? FindLoad(long offset, int bytesMax, ReadIsolation isolation, BacklogKind kind) =>
+        offset < EndOffsetFor(isolation) ? Log.FindLoad(offset, bytesMax, kind) : null;
 
     /// <summary>A <see cref="Read"/> for any thread; false when it has to be made on the partition's disk.</summary>
     internal bool TryReadFromMemory(

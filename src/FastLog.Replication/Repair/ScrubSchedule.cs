@@ -1,9 +1,8 @@
 using FastLog.Configs;
-using FastLog.Platform;
 
 namespace FastLog.Replication.Repair;
 
-/// <summary>When a pass begins, and how fast it reads at most. The disk's scheduler makes it yield.</summary>
+/// <summary>When a pass begins, and how fast it reads at most. It shares the disk in small pieces.</summary>
 internal static class ScrubSchedule
 {
     // A broker that has just started has other work.
@@ -40,13 +39,9 @@ internal static class ScrubSchedule
             : config.ScrubBytesPerSecondMax;
     }
 
-    /// <summary>
-    /// How much a step reads: a second's worth, so that a pause is never long. The scheduler cannot interrupt a step,
-    /// so it is one piece at most while commits share a device with a limit.
-    /// </summary>
-    public static int StepBytes(long bytesPerSecond, DiskDevice device) => Math.Min(
-        (int)Math.Clamp(bytesPerSecond, StepBytesMin, CopyService.BytesMax),
-        device is { HasCommits: true, Limit.Bytes: > 0 } ? device.PieceBytes : int.MaxValue);
+    /// <summary>A step reads a second's worth, so that a pause is never long, and one piece at most.</summary>
+    public static int StepBytes(long bytesPerSecond, int pieceBytes) =>
+        Math.Min((int)Math.Clamp(bytesPerSecond, StepBytesMin, CopyService.BytesMax), pieceBytes);
 
     /// <summary>How long a step must take, its pause included.</summary>
     public static double DurationMs(int sizeInBytes, long bytesPerSecond) =>

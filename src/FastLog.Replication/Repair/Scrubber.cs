@@ -1,4 +1,5 @@
 using FastLog.Platform;
+using FastLog.Platform.Sharing;
 using FastLog.Replication.Context;
 using FastLog.Replication.Partitions;
 using FastLog.Replication.Tiering;
@@ -255,13 +256,16 @@ public sealed partial class Scrubber : IAsyncDisposable
     {
         var (log, offset) = (replica.Log, pass.Offset);
         var committedEnd = Math.Min(endOffset, replica.HighWatermark);
-        var step = await log.Disk.RunUnlessHungAsync(DiskClass.Maintenance, () =>
+        var stepBytes = ScrubSchedule.StepBytes(bytesPerSecond, log.Disk.Device.PieceBytesOf(BacklogKind.Scrubbing));
+        var turn = await log.Disk.Device.TakeTurnAsync(BacklogKind.Scrubbing, stepBytes).ConfigureAwait(false);
+        var stepped = log.Disk.RunUnlessHungAsync(DiskClass.Maintenance, () =>
         {
             cancellation.ThrowIfCancellationRequested();
             log.Repair.RestoreIfDeleted(offset, cancellation);
-            var stepBytes = ScrubSchedule.StepBytes(bytesPerSecond, log.Disk.Device);
             return log.Scrub.Step(offset, offset < committedEnd ? committedEnd : endOffset, stepBytes);
-        }).ConfigureAwait(false);
+        });
+        turn.EndAfter(stepped);
+        var step = await stepped.ConfigureAwait(false);
         if (step.NextOffset <= committedEnd)
         {
             await _comparison.CompareAsync(replica, offset, step, pass.Uncompared, cancellation).ConfigureAwait(false);

@@ -28,6 +28,8 @@ internal sealed record LedFolder(
 
     public StoreFaults Faults { get; } = new();
 
+    public UploadBacklog Backlog { get; } = new(Tiering.Context.Time);
+
     /// <summary>The uploads that have failed a read, in this epoch or an earlier one.</summary>
     public required DamagedUploads Damaged { get; init; }
 
@@ -43,11 +45,15 @@ internal sealed record LedFolder(
         Log.Disk.RunAsync(DiskClass.Maintenance, () => Log.Ranges.From(offset, expiredBeforeMs));
 
     /// <summary>Stores a range's batches and their indexes, and gives its manifest.</summary>
-    public Task<SegmentManifest> UploadAsync(SegmentRange range, RemoteSegment segment) =>
-        new SegmentUpload(Log, range, Tiering.Options.ChunkBytes, Tiering.Context.Background)
+    public Task<SegmentManifest> UploadAsync(SegmentRange range, RemoteSegment segment)
+    {
+        var upload = new SegmentUpload(Log, range, Tiering.Options.ChunkBytes, Tiering.Context.Background)
         {
             Progress = Tiering.Uploads,
-        }.RunAsync(Store, Names, segment, Tiering.Quota, End);
+        };
+        Backlog.NoteBegun(range, upload);
+        return upload.RunAsync(Store, Names, segment, Tiering.Quota, End);
+    }
 
     public Task PutAsync(SegmentManifest manifest) =>
         Store.PutAsync(Names.Of(manifest.Segment, ObjectNames.Manifest), manifest.Encode(), End);

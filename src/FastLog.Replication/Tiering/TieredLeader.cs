@@ -32,7 +32,7 @@ internal sealed class TieredLeader
         (_tiering, _partition, _led) = (led.Tiering, led.Partition, led);
         Comparison = new StoreComparison(led);
         _sweeper = new FolderSweeper(led);
-        _backlog = new UploadBacklog(_tiering.Context.Time);
+        _backlog = led.Backlog;
         _upload = new Chore($"Uploading {_partition}", UploadAsync, led.End) { Log = led.Log };
         _trim = new Chore($"Retention of {_partition}", TrimAsync, led.End) { Log = led.Log };
         _roll = new Chore($"Rolling {_partition}", RollAsync, led.End) { Log = led.Log };
@@ -42,6 +42,9 @@ internal sealed class TieredLeader
         ?? _roll.Problem ?? _led.Faults.Describe(_partition);
 
     public UploadLag Lag => _backlog.Lag;
+
+    /// <inheritdoc cref="UploadBacklog.LeftBytes"/>
+    public long LeftBytes => _backlog.LeftBytes;
 
     public StoreComparison Comparison { get; }
 
@@ -68,6 +71,7 @@ internal sealed class TieredLeader
     /// <summary>Begins what is due for the segments. One caller at a time, on a thread of their disk.</summary>
     public void LookAtSegments(RemoteLog remote)
     {
+        _partition.Log.Gathering.NoteUploads();
         var waiting = _partition.Log.Ranges.From(remote.EndOffset);
         _backlog.Note(_tiering.Ownership.IsReadOnly ? [] : waiting, _partition.Settings);
         _tiering.Copiers.Offer(_upload, Comparison.IsPassed && Uploadable(waiting).Any());

@@ -113,6 +113,14 @@ public sealed class TieredStorage : IAsyncDisposable
         Store.Dispose();
     }
 
+    /// <summary>What the leaders on a disk have yet to upload; 0 while none of their closed segments waits.</summary>
+    internal long BacklogBytesOn(DiskExecutor disk)
+    {
+        var leaders = _tiered.Where(pair => pair.Key.Log.Disk == disk).Select(pair => pair.Value.Leader)
+            .OfType<TieredLeader>().ToList();
+        return leaders.Exists(leader => leader.Lag.SegmentsCount > 0) ? leaders.Sum(leader => leader.LeftBytes) : 0;
+    }
+
     /// <summary>Null unless a replica is tiered and leads.</summary>
     internal TieredLeader? LeaderOf(Replica replica) => _tiered.GetValueOrDefault(replica)?.Leader;
 

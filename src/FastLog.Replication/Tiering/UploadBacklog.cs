@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using FastLog.Configs;
 using FastLog.Storage.Logs;
+using FastLog.Tiering.Objects;
 
 namespace FastLog.Replication.Tiering;
 
@@ -9,7 +11,8 @@ namespace FastLog.Replication.Tiering;
 /// </summary>
 internal sealed class UploadBacklog(TimeProvider time)
 {
-    private volatile Seen _seen = new([], null, 0);
+    private readonly ConcurrentDictionary<long, SegmentUpload> _uploadsByEnd = new();
+    private volatile Seen _seen = new([], null, 0, 0);
     private (long EndOffset, long SinceMs) _idle = (-1, 0);
 
     /// <summary>As last noted; its times run on whatever hangs.</summary>
@@ -17,7 +20,7 @@ internal sealed class UploadBacklog(TimeProvider time)
     {
         get
         {
-            var (closed, oldestMs, ageMsMax) = _seen;
+            var (closed, oldestMs, ageMsMax, _) = _seen;
             var ageMs = Math.Max(0, WallMs - oldestMs ?? 0);
             var waitedMs = closed is [var first, ..] ? SteadyMs - first.SinceMs : 0;
             return new(closed.Length, closed.Sum(one => (long)one.Range.SizeInBytes), waitedMs)
@@ -28,9 +31,26 @@ internal sealed class UploadBacklog(TimeProvider time)
         }
     }
 
+    /// <summary>
+    /// The bytes that are still to be uploaded. The active segment and the progress of running uploads count too, so
+    /// the figure does not jump when a large segment closes or is done.
+    /// </summary>
+    public long LeftBytes
+    {
+        get
+        {
+            var seen = _seen;
+            return seen.WaitingBytes
+                - seen.Closed.Sum(one => _uploadsByEnd.GetValueOrDefault(one.Range.EndOffset)?.DoneBytes ?? 0);
+        }
+    }
+
     private long SteadyMs => (long)time.GetElapsedTime(0).TotalMilliseconds;
 
     private long WallMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>An attempt to upload a range begins. For any thread.</summary>
+    public void NoteBegun(SegmentRange range, SegmentUpload upload) => _uploadsByEnd[range.EndOffset] = upload;
 
     /// <summary>Takes note of all that lies behind the store's end.</summary>
     public void Note(List<SegmentRange> waiting, TopicSettings settings)
@@ -41,7 +61,13 @@ internal sealed class UploadBacklog(TimeProvider time)
         _seen = new(
             [.. closed],
             waiting is [var oldest, ..] ? oldest.FirstAppendMs : null,
-            settings.IsRemoteCopyDisabled ? long.MaxValue : settings.SegmentMs);
+            settings.IsRemoteCopyDisabled ? long.MaxValue : settings.SegmentMs,
+            settings.IsRemoteCopyDisabled ? 0 : waiting.Sum(range => (long)range.SizeInBytes));
+        foreach (var done in _uploadsByEnd.Keys.Except(waiting.Select(range => range.EndOffset)))
+        {
+            _uploadsByEnd.TryRemove(done, out _);
+        }
+
         if (waiting is [.., var newest] && newest.EndOffset != _idle.EndOffset)
         {
             _idle = (newest.EndOffset, nowMs);
@@ -62,5 +88,6 @@ internal sealed class UploadBacklog(TimeProvider time)
             || (SteadyMs - _idle.SinceMs >= idleMsMin && WallMs - active.MaxTimestampMs > ageMsMax);
     }
 
-    private sealed record Seen((SegmentRange Range, long SinceMs)[] Closed, long? OldestMs, long AgeMsMax);
+    private sealed record Seen(
+        (SegmentRange Range, long SinceMs)[] Closed, long? OldestMs, long AgeMsMax, long WaitingBytes);
 }

@@ -1,5 +1,5 @@
 using System.Globalization;
-using FastLog.Platform;
+using FastLog.Platform.Sharing;
 
 namespace FastLog.Storage;
 

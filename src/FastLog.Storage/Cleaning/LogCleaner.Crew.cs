@@ -47,6 +47,15 @@ public sealed partial class LogCleaner
 
         public CleanerOptions Options { get; }
 
+        /// <summary>Whether a thread of the directory cleans, or waits for a seat to look.</summary>
+        public bool IsAtWorkIn(LogDirectory directory)
+        {
+            lock (_lock)
+            {
+                return _hands.Exists(hand => hand.Home == directory && hand.HasAsked);
+            }
+        }
+
         public void Stop() => _stop.Cancel();
 
         public void Wait() => AllHands().ForEach(hand => hand.Worker.Close());

@@ -94,6 +94,15 @@ public sealed partial class LogCleaner : IDisposable
     }
 
     /// <summary>
+    /// The dirty bytes of the logs that are due, with what has been written to them since; 0 while the cleaner rests.
+    /// It needs no disk.
+    /// </summary>
+    internal long BacklogBytesIn(LogDirectory directory) => Volatile.Read(ref _crew)?.IsAtWorkIn(directory) == true
+        ? directory.Logs.Where(log => log.Compaction is { IsDue: true, IsUncleanable: false }).Sum(log =>
+            Math.Max(0, log.Set.Segments.EstimateBytesFrom(log.Compaction.CleanedOffset) - log.Compaction.CleanedBytes))
+        : 0;
+
+    /// <summary>
     /// Tries the dirtiest log that is due, on the caller's thread; false when none is. One that cannot be cleaned now is
     /// not tried again with the same <paramref name="cleaning"/>, so that it keeps no other one waiting.
     /// </summary>
@@ -112,16 +121,22 @@ public sealed partial class LogCleaner : IDisposable
         var ratioMax = -1.0;
         foreach (var log in directory.IsOffline ? [] : directory.Logs)
         {
+            var isDue = log.Compaction is { IsDue: true, IsRunning: true };
             if (log is { Config.IsCompacted: true, Compaction: { IsUncleanable: false, IsRunning: false } }
                 && log.Disk == directory.Disk
                 && !putOff.Contains(log)
                 && _lastStableOffsetOf(log) is { } bound
                 && TryLookAt(directory, log, bound) is { } range
-                && range.IsDue(log.Config)
-                && range.DirtyRatio > ratioMax)
+                && range.IsDue(log.Config))
             {
-                (dirtiest, ratioMax) = ((log, bound), range.DirtyRatio);
+                isDue = true;
+                if (range.DirtyRatio > ratioMax)
+                {
+                    (dirtiest, ratioMax) = ((log, bound), range.DirtyRatio);
+                }
             }
+
+            log.Compaction.IsDue = isDue;
         }
 
         return dirtiest;

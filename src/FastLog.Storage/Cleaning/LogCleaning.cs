@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using FastLog.Platform;
+using FastLog.Platform.Sharing;
 using FastLog.Records;
 
 namespace FastLog.Storage;
@@ -22,6 +23,7 @@ internal sealed class LogCleaning : IDisposable
     private readonly PooledBufferWriter _unpacked = new();
     private readonly List<AbortedTransactionEntry> _aborted = [];
     private CancellationToken _cancellation;
+    private int _writtenBackBytes;
 
     /// <param name="options">Memory is shared by so many threads as they say.</param>
     /// <param name="throttle">Bounds the I/O of all threads; null for none.</param>
@@ -55,6 +57,7 @@ internal sealed class LogCleaning : IDisposable
         }
         finally
         {
+            log.Compaction.CleanedBytes = 0;
             log.Compaction.End();
         }
     }
@@ -75,7 +78,13 @@ internal sealed class LogCleaning : IDisposable
         CleanerRun run = new() { FirstDirtyOffset = range.FirstDirtyOffset, EndOffset = range.FirstDirtyOffset };
         if (range.IsEmpty)
             return run with { Outcome = CleanerOutcome.NothingToClean };
-        using SegmentBatchReader reader = new(_bufferBytes, bytes => OnIo(log, bytes));
+        // A cleaning reads the dirty part twice and the clean part once. So much of the former counts as done.
+        var doneShare = range.DirtyBytes / ((2.0 * range.DirtyBytes) + range.CleanBytes);
+        using SegmentBatchReader reader = new(_bufferBytes, bytes =>
+        {
+            log.Compaction.CleanedBytes += (long)(doneShare * bytes);
+            OnIo(log, bytes);
+        });
         try
         {
             return Run(log, segments, range, reader, run, (started, cutsCount));
@@ -202,6 +211,7 @@ internal sealed class LogCleaning : IDisposable
             return false;
         // Once a swap has begun only a start may say what becomes of its files.
         bool isOurs = true;
+        _writtenBackBytes = 0;
         try
         {
             using CleanedSegmentWriter writer = new(
@@ -275,8 +285,14 @@ internal sealed class LogCleaning : IDisposable
     /// <summary>The copy goes to the device as it grows, or commits would wait for all of it at its sync.</summary>
     private void OnWritten(PartitionLog log, LogSegment cleaned, long bytes)
     {
-        log.Set.Store.Resources.Writeback.NoteWritten(cleaned.Appender, (int)(cleaned.SizeInBytes - bytes), bytes);
-        log.Disk.Device.Charge(DiskClass.Maintenance, bytes);
+        var (device, dirtyBytes) = (log.Disk.Device, cleaned.SizeInBytes - _writtenBackBytes);
+        if (dirtyBytes >= device.PieceBytesOf(BacklogKind.Compaction))
+        {
+            using var turn = device.TakeTurn(BacklogKind.Compaction, dirtyBytes);
+            cleaned.Appender.WriteBack(_writtenBackBytes, dirtyBytes);
+            _writtenBackBytes += dirtyBytes;
+        }
+
         OnIo(log, bytes);
     }
 
@@ -286,11 +302,10 @@ internal sealed class LogCleaning : IDisposable
         if (_throttle is null)
             return;
 
-        var (device, readBytes) = (log.Disk.Device, ThreadReads.Bytes - _countedReadBytes);
+        var readBytes = ThreadReads.Bytes - _countedReadBytes;
         _countedReadBytes += readBytes;
-        device.CountReads(DiskClass.Maintenance, readBytes);
+        log.Disk.Device.CountBackground(readBytes);
         Pause(log, _throttle(bytes));
-        Pause(log, device.WaitOf(DiskClass.Maintenance));
     }
 
     /// <summary>A pause is taken in naps that each count as progress, or health would see a disk that hangs.</summary>

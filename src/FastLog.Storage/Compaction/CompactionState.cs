@@ -31,6 +31,12 @@ public sealed class CompactionState
     /// <summary>Compaction here keeps the tombstones and markers from this offset on.</summary>
     internal long TombstonesKeptFrom => Volatile.Read(ref _tombstonesKeptFrom);
 
+    /// <summary>Whether the cleaner found the log worth cleaning when it last looked.</summary>
+    internal bool IsDue { get; set; }
+
+    /// <summary>How many dirty bytes the running cleaning is through with.</summary>
+    internal long CleanedBytes { get; set; }
+
     /// <summary>A cleaning met damage: the log is left alone until a repair or the next start.</summary>
     internal bool IsUncleanable { get; set; }
 

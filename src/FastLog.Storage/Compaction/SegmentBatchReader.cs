@@ -1,4 +1,6 @@
+using FastLog.Platform.Sharing;
 using FastLog.Records;
+using FastLog.Storage.Segments;
 
 namespace FastLog.Storage;
 
@@ -12,6 +14,7 @@ internal sealed class SegmentBatchReader(int bufferBytes, Action<long> onIo) : I
     private const int BufferBytesMin = 16 * 1024;
 
     private BatchBuffer _buffer;
+    private SegmentFile? _files;
     private IReadableFile? _file;
     private int _size;
     private long _offsetMin;
@@ -36,7 +39,7 @@ internal sealed class SegmentBatchReader(int bufferBytes, Action<long> onIo) : I
     /// <summary>Goes to the start of a segment; the caller holds its file.</summary>
     public void Start(LogSegment segment)
     {
-        _file = segment.Log.File;
+        (_files, _file) = (segment.Log, segment.Log.File);
         (_offsetEnd, _size) = segment.Tail;
         _offsetMin = segment.BaseOffset;
         _buffer.Ahead = default;
@@ -78,6 +81,7 @@ internal sealed class SegmentBatchReader(int bufferBytes, Action<long> onIo) : I
         if (have < wantedBytes)
         {
             var bytes = _buffer.MakeRoom(Math.Max(wantedBytes, Math.Max(bufferBytes, BufferBytesMin)));
+            PageLoad.Find(_files!, BacklogKind.Compaction, _next + have, (long)_next + bytes.Length, _size)?.Run();
             var read = _file!.Read(_next + have, bytes.Span[have..Math.Min(bytes.Length, _size - _next)]);
             _buffer.Ahead = bytes[..(have + read)];
             onIo(read);

@@ -78,6 +78,7 @@ public sealed class FutureLog
 
         FollowCuts();
         var copied = CopyRun(bytesMax);
+        _copy.WriteBack();
         _roundBytes += copied ?? 0;
         if (_copy.LogEndOffset >= _roundEnd)
         {

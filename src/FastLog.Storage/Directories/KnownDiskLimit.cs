@@ -1,12 +1,12 @@
-using FastLog.Platform;
+using FastLog.Platform.Sharing;
 
 namespace FastLog.Storage;
 
-/// <summary>Gives a device's model what the last run and the settings know, and keeps what it learns.</summary>
+/// <summary>Gives a device what the last run and the settings know, and keeps what it measures.</summary>
 internal sealed class KnownDiskLimit(DiskLimitFile file, DiskDevice device)
 {
     private const double StoredChangeMin = 0.05;
-    private const double BytesPerSecondMin = 1e6;
+    private const double ContradictingShare = 0.25;
     private const double BytesPerSecondMax = 1e11;
 
     private readonly Lock _storing = new();
@@ -18,11 +18,29 @@ internal sealed class KnownDiskLimit(DiskLimitFile file, DiskDevice device)
     private DiskLimit _measured;
     private DiskLimit _assumed;
 
+    /// <summary>Whether measurements have moved the limit far from the settings, which then count no more.</summary>
+    public bool ContradictsSettings
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return Contradicts(device.Limit.Bytes, _configured.Bytes)
+                    || Contradicts(Math.Min(device.Limit.Requests, _configured.Requests), _configured.Requests);
+            }
+
+            static bool Contradicts(double measured, double set) =>
+                set > 0 && Math.Abs(measured - set) > ContradictingShare * set;
+        }
+    }
+
     /// <summary>A figure that no device has would take long to unlearn, so it counts as unknown.</summary>
     public void Load(DiskLimit fallback)
     {
         _stored = file.ReadOrEmpty();
-        device.Assume(_stored.Bytes is >= BytesPerSecondMin and <= BytesPerSecondMax ? _stored : fallback);
+        device.Assume(_stored.Bytes is >= LimitMeter.BytesPerSecondMin and <= BytesPerSecondMax
+            ? _stored
+            : fallback);
     }
 
     /// <summary>Takes log.disk.bytes.per.second and log.disk.iops when they have changed. It does not wait.</summary>
@@ -33,9 +51,10 @@ internal sealed class KnownDiskLimit(DiskLimitFile file, DiskDevice device)
             if (limit != _configured)
             {
                 var measured = Measured();
-                device.Assume(new(
+                var assumed = new DiskLimit(
                     limit.Bytes > 0 ? limit.Bytes : measured.Bytes,
-                    limit.Requests > 0 ? limit.Requests : measured.Requests));
+                    limit.Requests > 0 ? limit.Requests : measured.Requests);
+                device.Assume(assumed, configured: limit);
                 (_configured, _assumed) = (limit, device.Limit);
             }
         }

@@ -219,10 +219,10 @@ public sealed partial class LogDirectory
         _files.SyncDirectory(DirectoryPath);
         // A log of the same name made later must not be given their journaled bytes.
         _journal?.Forget(renamed.Select(folder => folder.Log?.Commits).OfType<LogCommits>());
-        foreach ((string path, _, long delayMs) in renamed)
+        foreach ((string path, var log, long delayMs) in renamed)
         {
             // Before anything else is written: a full disk finds its room here.
-            Space.Removal.Add(path, delayMs);
+            Space.Removal.Add(path, delayMs, log?.SizeInBytes ?? 0);
         }
         Checkpoints.Drop(folders.Select(folder => folder.Partition));
     }

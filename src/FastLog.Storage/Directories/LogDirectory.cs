@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using FastLog.Platform;
+using FastLog.Platform.Sharing;
 using FastLog.Storage.Flushing;
 using Microsoft.Extensions.Logging;
 
@@ -56,7 +57,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         Disk = new DiskExecutor(path)
         {
             StartsThreads = startsThreads,
-            Device = new(time, startsThreads ? new CoreGauge() : null),
+            Device = new(time, options.DiskSettings, startsThreads ? new CoreGauge() : null),
         };
         using var access = Disk.Borrow();
         _options = options;
@@ -127,7 +128,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     internal GroupCommitFlusher Flusher => _flusher;
 
     /// <summary>How the commits have lately loaded the device.</summary>
-    internal Flushing.Planning.CommitLoad CommitLoad => _flusher.Load;
+    internal CommitLoad CommitLoad => Disk.Device.CommitLoad;
 
     /// <summary>Why the directory has given up the journal on its own device; null when it has not.</summary>
     internal Exception? JournalFailure => _journal?.Failure;

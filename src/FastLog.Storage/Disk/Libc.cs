@@ -15,6 +15,9 @@ internal static unsafe partial class Libc
     public const int OperationNotSupported = 95;
     public const int KeepSize = 1;
     public const int IovMax = 1024;
+    public const int MayRead = 1;
+    public const int Shared = 1;
+    public const nint MapFailed = -1;
     public const int NeededSoon = 3;
     public const int NotNeeded = 4;
     public const int HugePages = 14;
@@ -121,6 +124,15 @@ internal static unsafe partial class Libc
 
     [LibraryImport("libc", EntryPoint = "madvise")]
     public static partial int AdviseMemory(byte* start, nuint length, int advice);
+
+    [LibraryImport("libc", EntryPoint = "mmap")]
+    public static partial nint Map(nint start, nuint length, int rights, int flags, SafeFileHandle file, long position);
+
+    [LibraryImport("libc", EntryPoint = "munmap")]
+    public static partial int Unmap(nint start, nuint length);
+
+    [LibraryImport("libc", EntryPoint = "mincore")]
+    public static partial int FindCachedPages(nint start, nuint length, Span<byte> pages);
 
     [LibraryImport("libc", EntryPoint = "posix_fadvise")]
     public static partial int Advise(SafeFileHandle file, long position, long length, int advice);

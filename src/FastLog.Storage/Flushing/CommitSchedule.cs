@@ -1,63 +1,58 @@
-using FastLog.Platform;
-using FastLog.Storage.Flushing.Planning;
+using FastLog.Platform.Sharing;
 
 namespace FastLog.Storage.Flushing;
 
 /// <summary>
-/// Says what the flusher does next. A round takes all logs that wait, and the planner divides them into a journal step
-/// and a segment step, which run side by side. Segment steps run one at a time, and take the due catch-ups along.
-/// <para>The next round begins when the journal step is over, so small commits do not wait for segments. While the
-/// plan saves bytes it waits for the segment step too, because larger rounds need fewer writes for their bytes.</para>
+/// Says what the flusher does next. A round takes all logs that wait, which the device's plan divides into a journal
+/// step and a segment step. These run side by side. Segment steps run one at a time, and take the due catch-ups along.
+/// <para>The next round begins when the journal step is over, so small commits do not wait for segments. Where the
+/// plan gives rounds a length, it waits for that and for the segment step: longer rounds need fewer writes.</para>
 /// <para>A log is in one round at a time, since a commit counts on the one before it. The flusher calls the schedule
 /// under its lock.</para>
 /// </summary>
-internal sealed class CommitSchedule(
-    LogDirectoryOptions options, CommitJournal? journal, DiskDevice device, Func<double> nowMs)
+internal sealed class CommitSchedule(LogDirectoryOptions options, CommitJournal? journal, DiskDevice device)
 {
     /// <summary>When so much waits, its round begins before the last journal step is over.</summary>
     // Whoever comes later waits for one more sync. That pays only where the bytes take longer than the sync.
     public const int EarlyRoundBytesMin = 1024 * 1024;
 
-    // A round that also uses the journal gains from uneven logs, since the largest get the spare writes. A longer pause
-    // would make the logs even.
-    private const double MixedPauseShare = 0.125;
-    private const double DirectPauseShare = 0.25;
-    private const double PauseMsMax = 5;
+    /// <summary>Write-out costs a sync of each log, so its pieces are no smaller on a slow device.</summary>
+    private const int WriteOutBytesMin = 256 * 1024;
 
-    private readonly CommitPlanning _planning = new(options.PlannerScale, device);
     private readonly WriteOutQueue _writeOuts = new();
     private readonly CatchUpQueue _catchUps = new();
+    private readonly RoundPace _pace = new();
 
     // The logs that wait or are in a round, and whether each has asked for another commit since.
     private readonly Dictionary<LogCommits, bool> _logs = [];
     private readonly List<LogCommits> _waiting = [];
     private readonly List<LogCommits> _forSegments = [];
+    private readonly List<(LogCommits Log, int SizeInBytes)> _small = [];
     private long _waitingBytes;
     private int _journalStepsCount;
     private CommitStep? _segmentStep;
     private double? _pauseEndMs;
-    private double _pauseShare;
+    private DiskPlan _plan = device.Plan;
+
+    /// <summary>A long round has one segment step. A second one for write-out would hold up the next round.</summary>
+    private bool _hasHadSegmentStep;
 
     public bool HasCommits => _logs.Count > 0;
 
     /// <summary>Whether logs wait for the end of a pause between two rounds.</summary>
     public bool IsPausing => _waiting.Count > 0 && _pauseEndMs is not null;
 
-    /// <inheritdoc cref="CommitPlanning.RecordBytesPerSecond"/>
-    public double RecordBytesPerSecond => _planning.RecordBytesPerSecond;
-
-    /// <inheritdoc cref="CommitPlanning.IsDeviceTheLimit"/>
-    public bool IsDeviceTheLimit => _planning.IsDeviceTheLimit;
+    private double NowMs => 1000 * device.Now;
 
     private double FilledShare => journal?.FilledShare ?? 0;
 
     private bool IsJournalApart => journal is { Failure: null, Place.Folder: not null };
 
-    private int PieceBytes => (int)options.PlannerScale.Shrink(device.PieceBytes);
+    private int PieceBytes => (int)options.PlannerScale.Shrink(Math.Max(WriteOutBytesMin, _plan.PieceBytes));
 
     private bool IsRoundDue => _waiting.Count > 0
         && (_journalStepsCount == 0 || (_journalStepsCount == 1 && _waitingBytes >= EarlyRoundBytesMin))
-        && !(_planning.SavesBytes && (_forSegments.Count > 0 || _segmentStep?.Commits.Count > 0))
+        && !_pace.IsRunning
         && !IsPausing;
 
     public void Add(LogCommits log)
@@ -75,7 +70,7 @@ internal sealed class CommitSchedule(
         }
     }
 
-    public void Add(CatchUp catchUp) => _catchUps.Add(catchUp, nowMs());
+    public void Add(CatchUp catchUp) => _catchUps.Add(catchUp, NowMs);
 
     /// <summary>Whether a runner should come. It waits out a pause by itself.</summary>
     public bool HasStep(Work work) =>
@@ -83,15 +78,18 @@ internal sealed class CommitSchedule(
         || (work.HasFlag(Work.CatchUps) && _segmentStep is null && CatchUpInMs() == 0);
 
     /// <summary>In how many ms time alone makes a step due; <see cref="Timeout.Infinite"/> for never.</summary>
-    public int PauseMs() => IsPausing ? 1
+    public int PauseMs() => IsPausing ? Math.Max(1, (int)Math.Round(_pauseEndMs!.Value - NowMs))
         : _segmentStep is null && CatchUpInMs() is >= 0 and var dueMs ? Math.Max(1, dueMs)
         : Timeout.Infinite;
 
     /// <summary>Fills an empty step with what is to be done now; false when there is nothing.</summary>
-    public bool TryBegin(CommitStep step, Work work)
+    /// <param name="step">The step.</param>
+    /// <param name="work">What it may take up.</param>
+    /// <param name="isPaced">False for a caller that runs the commits itself, and cannot come back later.</param>
+    public bool TryBegin(CommitStep step, Work work, bool isPaced = true)
     {
-        _pauseEndMs = _pauseEndMs is { } endMs && nowMs() < endMs ? endMs : null;
-        if (work.HasFlag(Work.Commits) && IsRoundDue)
+        _pauseEndMs = _pauseEndMs is { } endMs && NowMs < endMs ? endMs : null;
+        if (work.HasFlag(Work.Commits) && IsRoundDue && !(isPaced && TryPause()))
         {
             PlanRound(step.Commits);
         }
@@ -105,11 +103,12 @@ internal sealed class CommitSchedule(
         {
             FillSegmentStep(step, work);
             _segmentStep = step.IsEmpty ? null : step;
+            _hasHadSegmentStep |= _pace.IsRunning && !step.IsEmpty;
         }
 
         if (!step.IsEmpty)
         {
-            step.BeganMs = nowMs();
+            step.BeganMs = NowMs;
             Measure();
         }
 
@@ -143,25 +142,23 @@ internal sealed class CommitSchedule(
         else
         {
             _segmentStep = null;
-            PauseIfSaving(step);
         }
 
         step.Clear();
+        if (_pace.IsRunning && _journalStepsCount == 0 && _forSegments.Count == 0
+            && _segmentStep?.Commits.Count is null or 0)
+        {
+            _pace.End(device.Now);
+        }
+
         Measure();
     }
 
-    public CommitLoad MeasureLoad()
-    {
-        if (!HasCommits)
-        {
-            Measure();
-        }
-
-        return _planning.Load;
-    }
-
-    private int CatchUpInMs() =>
-        _writeOuts.HasStep ? 0 : _catchUps.IsEmpty ? Timeout.Infinite : _catchUps.DueInMs(nowMs(), FilledShare);
+    private int CatchUpInMs() => _hasHadSegmentStep && _pace.IsRunning ? Timeout.Infinite
+        : _hasHadSegmentStep && _pace.PauseLeft(device.Now) is > 0 and var seconds ? (int)Math.Ceiling(1000 * seconds)
+        : _writeOuts.HasStep ? 0
+        : _catchUps.IsEmpty ? Timeout.Infinite
+        : _catchUps.DueInMs(NowMs, FilledShare);
 
     private void Count(CommitStep step, long committedBytes)
     {
@@ -175,7 +172,7 @@ internal sealed class CommitSchedule(
         // With the journal on another device, this one is too slow when write-out queues.
         if (IsJournalApart ? !step.IsJournal && (committedBytes > 0 || step.CatchUps.Count > 0) : committedBytes > 0)
         {
-            _planning.NoteStep(step.BeganMs / 1000, nowMs() / 1000, step.IsJournal);
+            device.NoteStep(step.BeganMs / 1000, step.IsJournal, _pace.KeepsUp(device.Now));
         }
     }
 
@@ -205,7 +202,7 @@ internal sealed class CommitSchedule(
         {
             var pieceBytes = PieceBytes;
             step.Finishes = _catchUps.Take(
-                nowMs(), FilledShare, step.CatchUps, Math.Max(pieceBytes, _writeOuts.AllowedBytes));
+                NowMs, FilledShare, step.CatchUps, Math.Max(pieceBytes, _writeOuts.AllowedBytes));
             foreach (var log in step.CatchUps)
             {
                 _writeOuts.NoteSync(log);
@@ -215,52 +212,90 @@ internal sealed class CommitSchedule(
         }
     }
 
-    /// <summary>A commit in a segment takes along what the journal holds of its log, which is write-out.</summary>
-    private bool ChoosesJournal(LogCommits log)
-    {
-        var sizeInBytes = Math.Max(0, log.UncommittedBytes);
-        var usesJournal = _planning.ChoosesJournal(
-            sizeInBytes,
-            mayUseJournal: journal is { Failure: null } && log.MayUseJournal,
-            mayUseSegment: _writeOuts.AllowedBytes >= 0 || log.JournaledBytes <= 2L * sizeInBytes);
-        if (!usesJournal)
-        {
-            _writeOuts.NoteSync(log);
-        }
-
-        return usesJournal;
-    }
-
     private void PlanRound(List<LogCommits> forJournal)
     {
-        _planning.BeginRound(writesTwice: !IsJournalApart);
+        (_plan, _hasHadSegmentStep) = (device.Plan, false);
+        var split = new RoundSplit(_plan, options.PlannerScale);
         foreach (var log in _waiting)
         {
-            (ChoosesJournal(log) ? forJournal : _forSegments).Add(log);
+            var sizeInBytes = Math.Max(0, log.UncommittedBytes);
+            if (split.Add(sizeInBytes, journal is { Failure: null } && log.MayUseJournal, log.IsCached))
+            {
+                _small.Add((log, sizeInBytes));
+            }
+            else
+            {
+                AddForSegment(log);
+            }
         }
 
+        DivideSmall(ref split, forJournal);
+
         // After a round and not before it, so that an append on a quiet disk is still committed at once.
-        _pauseEndMs = options.FlushBackoffMs > 0 && _waitingBytes > 0 ? nowMs() + options.FlushBackoffMs : null;
-        _pauseShare = forJournal.Count > 0 ? MixedPauseShare : DirectPauseShare;
+        _pauseEndMs = options.FlushBackoffMs > 0 && _waitingBytes > 0 ? NowMs + options.FlushBackoffMs : null;
+        _pace.Begin(_plan, split.RecordBytes, device.Now);
+        _small.Clear();
         _waiting.Clear();
         _waitingBytes = 0;
     }
 
-    // The producers that were just answered send again at once. A round that waits for them takes twice the bytes of
-    // each log, and so half the writes. The device loses little time, and a throttled one has none to lose.
-    private void PauseIfSaving(CommitStep ended)
+    private void DivideSmall(ref RoundSplit split, List<LogCommits> forJournal)
     {
-        if (_planning.SavesBytes && ended.Commits.Count > 0)
+        if (_plan.WritesOnce)
         {
-            _pauseEndMs = Math.Max(_pauseEndMs ?? 0, nowMs() + Math.Min(_planning.RoundMs * _pauseShare, PauseMsMax));
+            _small.Sort(static (one, other) => other.SizeInBytes - one.SizeInBytes);
         }
+
+        var (newLogsCount, window) = (0, device.WindowNumber);
+        foreach (var (log, sizeInBytes) in _small)
+        {
+            (newLogsCount, log.CountedWindow) = (newLogsCount + (log.CountedWindow == window ? 0 : 1), window);
+
+            // A commit in a segment takes along what the journal holds of its log, and such write-out has its pace.
+            var mayMove = _writeOuts.AllowedBytes >= 0 || log.JournaledBytes <= 2L * sizeInBytes;
+            if (mayMove && split.TryMove(sizeInBytes, log.IsCached))
+            {
+                AddForSegment(log);
+            }
+            else
+            {
+                forJournal.Add(log);
+            }
+        }
+
+        device.NoteRound(split, newLogsCount, IsJournalApart);
     }
 
-    // The schedule's own pause is a cost of the plan, but log.flush.backoff.ms says nothing about the device.
+    private void AddForSegment(LogCommits log)
+    {
+        _writeOuts.NoteSync(log);
+        _forSegments.Add(log);
+    }
+
+    /// <summary>Puts a round off if its pace says so.</summary>
+    private bool TryPause()
+    {
+        var now = device.Now;
+        if (_pace.PauseLeft(now) == 0)
+        {
+            return false;
+        }
+
+        // The logs have grown since they began to wait.
+        var sizeInBytes = 0L;
+        foreach (var log in _waiting)
+        {
+            sizeInBytes += log.UncommittedBytes;
+        }
+
+        _pauseEndMs = _pace.WaitOf(sizeInBytes, now) is > 0 and var seconds ? 1000 * (now + seconds) : null;
+        return _pauseEndMs is not null;
+    }
+
+    // A pause that only gathers records is a cost of the commits. Any other pause is free for background work.
     private void Measure()
     {
-        var isWaiting = HasCommits && !(options.FlushBackoffMs > 0 && _pauseEndMs is not null);
-        var isBusy = isWaiting || _journalStepsCount > 0 || _segmentStep is not null;
-        _planning.Advance(nowMs() / 1000, isBusy);
+        var isWaiting = HasCommits && !_pace.HasSpareTime && !(options.FlushBackoffMs > 0 && _pauseEndMs is not null);
+        device.Advance(isBusy: isWaiting || _journalStepsCount > 0 || _segmentStep is not null);
     }
 }

@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using FastLog.Platform;
 using FastLog.Records;
 using FastLog.Storage.Flushing;
-using FastLog.Storage.Flushing.Planning;
 
 namespace FastLog.Storage;
 
@@ -24,7 +23,6 @@ internal sealed class GroupCommitFlusher
     private readonly CommitSchedule _schedule;
     private readonly SegmentStep _segmentStep;
     private readonly Runner[] _runners;
-    private readonly long _openedAt;
 
     // The segment step serves one thread at a time. Once the runners have stopped, the schedule cannot see to that.
     private readonly Lock _segmentLock = new();
@@ -39,8 +37,7 @@ internal sealed class GroupCommitFlusher
         Action<Exception> onFailure)
     {
         (_home, _resources, _batch, _onFailure) = (home, resources, batch, onFailure);
-        _openedAt = resources.Time.GetTimestamp();
-        _schedule = new CommitSchedule(resources.Options, journal, resources.Disk.Device, () => NowMs);
+        _schedule = new CommitSchedule(resources.Options, journal, resources.Disk.Device);
         _segmentStep = new SegmentStep(home, batch);
         _runners = [.. Enumerable.Range(0, RunnersCount)
             .Select(_ => new Runner(resources.Disk, new JournalStep(home, journal), Turn))];
@@ -51,8 +48,6 @@ internal sealed class GroupCommitFlusher
 
     /// <summary>What was committed straight in the segments.</summary>
     public CommitTally Files => Locked(() => _files);
-
-    public CommitLoad Load => Locked(_schedule.MeasureLoad);
 
     /// <summary>Group commits so far.</summary>
     public long RoundsCount => (Journal + Files).RoundsCount;
@@ -81,8 +76,6 @@ internal sealed class GroupCommitFlusher
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
     }
-
-    private double NowMs => _resources.Time.GetElapsedTime(_openedAt).TotalMilliseconds;
 
     private bool HasThreads => _isStarted && !_isStopping && NodeEnvironment.Current.HasThreads;
 
@@ -297,7 +290,7 @@ internal sealed class GroupCommitFlusher
                 return 0;
             }
 
-            if (_isStopping || !_schedule.TryBegin(step, asked ?? AllowedWork))
+            if (_isStopping || !_schedule.TryBegin(step, asked ?? AllowedWork, isPaced: asked is null))
             {
                 runner.IsAwake = asked is null ? _schedule.IsPausing : runner.IsAwake;
                 return _isStopping ? Timeout.Infinite : _schedule.PauseMs();
@@ -356,8 +349,6 @@ internal sealed class GroupCommitFlusher
 
             runner.StartedAt = 0;
             _schedule.End(runner.Step, runner.JournalStep.Declined, tally.SizeInBytes);
-            _resources.TailCache?.NoteLoad(
-                _schedule.RecordBytesPerSecond, _resources.Disk.Device.LacksCores, _schedule.IsDeviceTheLimit);
             if (!_schedule.HasCommits)
             {
                 Monitor.PulseAll(_gate);

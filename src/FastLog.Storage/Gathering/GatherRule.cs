@@ -1,17 +1,6 @@
+using FastLog.Platform.Sharing;
+
 namespace FastLog.Storage.Gathering;
-
-/// <summary>Who has read a log lately, which says where its bytes stay once they are written out.</summary>
-internal enum Readers
-{
-    /// <summary>Nobody: they are only on the disk.</summary>
-    None,
-
-    /// <summary>All keep up: they stay in the tail cache.</summary>
-    AtTail,
-
-    /// <summary>A consumer came too late for the tail cache, or is yet to come: the page cache gets them too.</summary>
-    Behind,
-}
 
 /// <summary>Says whether a log gathers its appends. That takes memory and space, so it is for busy logs.</summary>
 internal struct GatherRule()
@@ -32,6 +21,7 @@ internal struct GatherRule()
     private Sighting _read = new();
     private Sighting _consumer = new();
     private Sighting _miss = new();
+    private Sighting _upload = new();
 
     /// <summary>For any thread.</summary>
     public void NoteRead() => _read.Note();
@@ -41,6 +31,9 @@ internal struct GatherRule()
 
     /// <summary>For any thread: a read wants bytes that have left the tail cache.</summary>
     public void NoteMiss() => _miss.Note();
+
+    /// <summary>For any thread: this broker uploads the log's segments.</summary>
+    public void NoteUploads() => _upload.Note();
 
     /// <summary>Counts an append; true when the log is busy.</summary>
     public bool Gathers(long nowMs, long sizeInBytes, LogDirectoryOptions options, out Readers readers)
@@ -78,10 +71,11 @@ internal struct GatherRule()
     {
         var (isRead, isConsumed) = (_read.AgeMs(nowMs) <= unreadMsMin, _consumer.AgeMs(nowMs) <= IdleMsMin);
         _consumedSinceMs = isRead && !isConsumed ? null : _consumedSinceMs ?? nowMs;
-        return _miss.AgeMs(nowMs) <= unreadMsMin ? Readers.Behind
+        return _upload.AgeMs(nowMs) <= IdleMsMin ? Readers.BackgroundTask
+            : _miss.AgeMs(nowMs) <= unreadMsMin ? Readers.Late
             : !isRead ? Readers.None
             : nowMs - _consumedSinceMs >= ConsumedMsMin ? Readers.AtTail
-            : Readers.Behind;
+            : Readers.Expected;
     }
 
     // Readers look at no clock: the next append notes the time.

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using FastLog.Platform;
+using FastLog.Platform.Sharing;
 using Microsoft.Win32.SafeHandles;
 
 namespace FastLog.Storage.Gathering;
@@ -36,6 +37,7 @@ internal sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadabl
     private volatile bool _wasRefusedSpace;
     private long _reservedEnd;
     private long _expectedLength;
+    private long _directStart;
     private long _directEnd;
     private long _writingEnd;
     private long _cachedBytes;
@@ -57,11 +59,18 @@ internal sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadabl
     /// <summary>Where the bytes end that the page cache did not get either.</summary>
     public long UncachedEnd => Math.Min(EvictedEnd, Volatile.Read(ref _directEnd));
 
+    /// <summary>Whether the newest bytes leave for the device without a copy in the page cache.</summary>
+    public bool IsDirect => _isDirect;
+
     /// <summary>Written to and not synced since.</summary>
     public bool IsDirty => WrittenEnd != long.MaxValue || file.IsDirty;
 
     /// <summary>Behind the records lies reserved space, and perhaps the zeros of a direct write.</summary>
     public bool HasSlack => Volatile.Read(ref _reservedEnd) > 0 || _wasRefusedSpace;
+
+    /// <summary>Whether a position lies in the last run of direct writes, which bypassed the page cache.</summary>
+    public bool WasWrittenDirectly(long position) =>
+        position >= Volatile.Read(ref _directStart) && position < Volatile.Read(ref _directEnd);
 
     public int Read(long position, Span<byte> buffer)
     {
@@ -102,7 +111,7 @@ internal sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadabl
         file.EnsureOpen();
 
         // The zeros behind a direct write must not take the file beyond the positions of an index.
-        _isDirect = cache.WritesDirectly(readers)
+        _isDirect = cache.Options.IsDirectWriteEnabled && readers < device.CachedFrom
             && position + sizeInBytes < int.MaxValue - BlockBytes;
         _isRead = readers != Readers.None;
         return (_gathered ??= new CachedTail(cache)).TryAdd(position, head, payload);
@@ -241,7 +250,8 @@ internal sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadabl
     {
         var dirtyBytes = Math.Clamp(Volatile.Read(ref _cachedBytes), 0, sizeInBytes);
         Interlocked.Add(ref _cachedBytes, -dirtyBytes);
-        device.CountWriteback(dirtyBytes);
+        device.CountUnsynced(DiskAccess.IsBackground ? 0 : dirtyBytes);
+        device.CountBackground(DiskAccess.IsBackground ? dirtyBytes : 0);
         file.WriteBack(position, sizeInBytes);
     }
 
@@ -324,6 +334,7 @@ internal sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadabl
         else if (_isDirect && (end - start >= DirectBytesMin || (isForSync && start == _directEnd)))
         {
             position = start - (start % BlockBytes);
+            _directStart = start == _directEnd ? _directStart : start;
             gathered.ReachBackTo(position, file);
             bytes = gathered.Slice(position, end);
             return true;

@@ -30,33 +30,14 @@ internal sealed class TailCache(LogDirectoryOptions options)
     private long _tick;
     private long _growthTick;
     private int _lentCount;
-    private bool _isRateHigh = options.DirectBytesPerSecondMin == 0;
 
     public LogDirectoryOptions Options => options;
-
-    /// <summary>Whether the load fits the device only because commits go straight to their segments.</summary>
-    public bool IsDeviceTheLimit { get; private set; }
 
     /// <summary>Gives memory for chunks, or none when the heap cannot spare it.</summary>
     public Func<int, Memory<byte>> Allocate { get; init; } = AllocateIfSpare;
 
     /// <summary>Bytes that logs have borrowed.</summary>
     public long UsedBytes => (long)Volatile.Read(ref _lentCount) * ChunkBytes;
-
-    /// <summary>
-    /// Whether bytes leave for the device without a copy in the page cache. That copy lets free memory serve late
-    /// readers. It is left out at rates at which its processor time counts, and while the device has no requests to
-    /// spare: from the page cache, a commit that begins within a block takes two.
-    /// </summary>
-    public bool WritesDirectly(Readers readers) =>
-        options.IsDirectWriteEnabled && (IsDeviceTheLimit || (_isRateHigh && readers != Readers.Behind));
-
-    /// <summary>Hears of the directory's commits. A change of the way costs reads, so the way back lags.</summary>
-    public void NoteLoad(double bytesPerSecond, bool lacksCores, bool isDeviceTheLimit)
-    {
-        var share = lacksCores ? 0.25 : _isRateHigh ? 0.7 : 1;
-        (_isRateHigh, IsDeviceTheLimit) = (bytesPerSecond >= share * options.DirectBytesPerSecondMin, isDeviceTheLimit);
-    }
 
     /// <summary>Adds so many chunks to a list, or none when there are not enough.</summary>
     public bool TryLend(int count, List<Chunk> chunks)

@@ -1,4 +1,6 @@
 using System.Buffers;
+using FastLog.Platform.Sharing;
+using FastLog.Storage.Segments;
 using FastLog.Storage.Transactions;
 
 namespace FastLog.Storage;
@@ -41,6 +43,9 @@ public sealed partial class PartitionLog
 
     /// <inheritdoc cref="LogReader.MayReadFromDisk"/>
     public bool MayReadFromDisk(long offset, int maxBytes) => Reader.MayReadFromDisk(offset, maxBytes);
+
+    /// <inheritdoc cref="LogReader.FindLoad"/>
+    internal PageLoad? FindLoad(long offset, int maxBytes, BacklogKind kind) => Reader.FindLoad(offset, maxBytes, kind);
 
     /// <inheritdoc cref="LogReader.Load"/>
     public CheckedBytes Load(long offset, int maxBytes, long upperBoundOffset, bool atLeastOneBatch) =>

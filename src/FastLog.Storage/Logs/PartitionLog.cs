@@ -142,9 +142,28 @@ public sealed partial class PartitionLog
 
     internal LogReader Reader { get; }
 
+    internal Parts.LateReaders Late => Gathering.Late;
+
     internal LogProducers Producers { get; }
 
     internal LogRolls Rolls { get; }
+
+    /// <summary>
+    /// Sends the appends that no sync follows to the disk, and waits for that. Background work calls it after each piece,
+    /// or it would go at the speed of memory and leave commits behind a long queue.
+    /// </summary>
+    internal void WriteBack()
+    {
+        try
+        {
+            var active = Set.Segments[^1];
+            active.Appender.WriteBack(0, active.SizeInBytes);
+        }
+        catch (DiskException failure)
+        {
+            Set.Home.Fail(failure);
+        }
+    }
 
     // The parts below have no state and are seldom used, so a broker with many logs does not keep them.
     internal LogCuts Cuts => new(Set, Commits, Producers, Rolls);

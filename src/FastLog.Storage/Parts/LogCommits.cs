@@ -46,6 +46,12 @@ internal sealed class LogCommits(SegmentSet set)
         }
     }
 
+    /// <summary>Whether the newest records go through the page cache. It takes no lock either.</summary>
+    public bool IsCached => !set.Segments[^1].Appender.IsDirect;
+
+    /// <summary>The device's window in which the log last had a small commit; the flusher's own.</summary>
+    public long CountedWindow { get; set; }
+
     /// <summary>What only the journal vouches for. It takes no lock, and is too high for a while after a cut.</summary>
     public long JournaledBytes => Volatile.Read(ref _journaledBytes);
 
@@ -199,8 +205,13 @@ internal sealed class LogCommits(SegmentSet set)
         }
     }
 
-    private void Uncache(in PendingFlush synced) => synced.Segments[^1].Appender.Uncache(
-        synced.ToPosition - Math.Min(CachedTailBytes, set.Store.Resources.Options.CachedTailBytes));
+    // The cleaner is going to read a compacted log on every replica, so a follower's pages are of use there.
+    private void Uncache(in PendingFlush synced)
+    {
+        var keptBytes = set.Config.IsCompacted ? int.MaxValue : CachedTailBytes;
+        synced.Segments[^1].Appender.Uncache(
+            synced.ToPosition - Math.Min(keptBytes, set.Store.Resources.Options.CachedTailBytes));
+    }
 
     private bool StillCounts(in PendingFlush flush) => !_isSuspended && flush.CutsCount == set.CutsCount;
 

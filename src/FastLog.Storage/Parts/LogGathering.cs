@@ -1,6 +1,8 @@
 using System.Buffers;
 using FastLog.Platform;
+using FastLog.Platform.Sharing;
 using FastLog.Storage.Gathering;
+using FastLog.Storage.Parts;
 
 namespace FastLog.Storage;
 
@@ -14,9 +16,13 @@ internal sealed class LogGathering(SegmentSet set)
 
     public bool IsGathering => _isGathering;
 
+    public LateReaders Late { get; } = new(set);
+
     public void NoteRead() => _gatherRule.NoteRead();
 
     public void NoteConsumer() => _gatherRule.NoteConsumer();
+
+    public void NoteUploads() => _gatherRule.NoteUploads();
 
     public void NoteMiss() => _gatherRule.NoteMiss();
 
@@ -71,9 +77,13 @@ internal sealed class LogGathering(SegmentSet set)
             && set.Store.Resources.TailCache is { } cache
             && (_gatherRule.Gathers(nowMs, head.Length + payload.Length, cache.Options, out var readers)
                 // Only what is gathered can be written directly, which a device at its limit cannot wait for.
-                || (cache.IsDeviceTheLimit && payload.Length >= 2 * IFile.BlockBytes)))
+                || (set.Store.Resources.Disk.Device.CachedFrom >= Readers.Late
+                    && payload.Length >= 2 * IFile.BlockBytes)))
         {
             _isGathering = true;
+            readers = config.IsCompacted ? Readers.BackgroundTask
+                : readers == Readers.Late && Late.IsBeyondCache(nowMs) ? Readers.Expected
+                : readers;
             if (active.Appender.TryGather(head, payload, cache, readers, FullBytes(active, config.SegmentBytes)))
             {
                 return active.SizeInBytes;

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using FastLog.Platform;
+using FastLog.Platform.Sharing;
 using FastLog.Records;
+using FastLog.Storage.Segments;
 
 namespace FastLog.Storage;
 
@@ -162,6 +164,41 @@ internal sealed class LogReader(SegmentSet set, LogGathering gathering)
         }
     }
 
+    /// <summary>
+    /// What a <see cref="Read"/> needs from a disk that commits share; null for nothing. The caller is a thread of that
+    /// disk, and runs the load before it reads.
+    /// </summary>
+    public PageLoad? FindLoad(long offset, int maxBytes, BacklogKind kind)
+    {
+        var segments = set.Segments;
+        var index = segments.FloorIndex(offset);
+        var segment = segments[index];
+        if (!set.IsUsable || offset < set.LogStartOffset || offset >= segment.NextOffset
+            || !segment.Log.Disk.IsCurrent || !segment.Log.Disk.Device.HasCommits || !segment.Log.TryAcquire())
+        {
+            return null;
+        }
+
+        using var held = segment.Log;
+        try
+        {
+            set.MakeReady(segment);
+            var load = ExactReadAhead.FindLoad(set.ViewOf(segments, index), offset, Math.Max(0, maxBytes), kind);
+            if (load is not null)
+            {
+                gathering.Late.NoteMiss(kind, offset, load.WasEvicted);
+                gathering.NoteMiss();
+            }
+
+            return load;
+        }
+        catch (DiskException)
+        {
+            // The read meets it again, and reports it.
+            return null;
+        }
+    }
+
     /// <summary>Checks what a <see cref="Read"/> is about to find, and keeps it: for who would read it again.</summary>
     public CheckedBytes Load(long offset, int maxBytes, long upperBoundOffset, bool atLeastOneBatch)
     {
@@ -228,6 +265,7 @@ internal sealed class LogReader(SegmentSet set, LogGathering gathering)
                 }
 
                 segment.Log.EnsureOpen();
+                gathering.Late.NoteRead(offset, region.NextOffset);
                 result = new ReadResult
                 {
                     Status = ReadStatus.Ok,

@@ -18,7 +18,7 @@ internal sealed class DelayedRemoval : IDisposable
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
-    private readonly PriorityQueue<string, long> _pending = new();
+    private readonly PriorityQueue<(string Path, long SizeInBytes), long> _pending = new();
     private readonly IFileSystem _files;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -37,11 +37,27 @@ internal sealed class DelayedRemoval : IDisposable
         _timer = time.CreateTimer(_ => OnTick(disk), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    public void Add(string path, long delayMs)
+    /// <summary>The bytes of the records whose files should be gone by now, with two ticks of grace.</summary>
+    public long OverdueBytes
+    {
+        get
+        {
+            lock (_lock)
+            {
+                var dueMs = NowMs - (2 * (long)Period.TotalMilliseconds);
+                return _pending.TryPeek(out _, out var firstMs) && firstMs <= dueMs
+                    ? _pending.UnorderedItems.Where(file => file.Priority <= dueMs)
+                        .Sum(file => file.Element.SizeInBytes)
+                    : 0;
+            }
+        }
+    }
+
+    public void Add(string path, long delayMs, long sizeInBytes = 0)
     {
         lock (_lock)
         {
-            _pending.Enqueue(path, NowMs + delayMs);
+            _pending.Enqueue((path, sizeInBytes), NowMs + delayMs);
             if (!_isTicking)
                 _timer.Change(Period, Period);
             _isTicking = true;
@@ -121,11 +137,12 @@ internal sealed class DelayedRemoval : IDisposable
     {
         lock (_lock)
         {
-            if (_pending.TryPeek(out path!, out long dueMs) && (dueMs <= NowMs || !waits))
+            if (_pending.TryPeek(out _, out long dueMs) && (dueMs <= NowMs || !waits))
             {
-                _pending.Dequeue();
+                path = _pending.Dequeue().Path;
                 return true;
             }
+            path = "";
             if (_pending.Count == 0 && _isTicking)
             {
                 _timer.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);

@@ -35,6 +35,9 @@ public sealed class DirectorySpace
 
     internal DelayedRemoval Removal { get; }
 
+    /// <inheritdoc cref="DelayedRemoval.OverdueBytes"/>
+    internal long OverdueBytes => Removal.OverdueBytes;
+
     // A full quota shows by refusals only: for a while after one, whoever was refused wants the next free room.
     internal bool IsFull =>
         (Volatile.Read(ref _fullMs) is > 0 and var fullMs && _resources.NowMs - fullMs is >= 0 and < ReportIntervalMs)

@@ -1,39 +1,45 @@
 using FastLog.Platform;
-using FastLog.Records;
+using FastLog.Platform.Sharing;
+using FastLog.Storage.Segments;
 
 namespace FastLog.Storage;
 
 /// <summary>
-/// Asks the kernel for just the bytes that a read of old records needs, while commits share the device. A read that
-/// misses the page cache makes Linux read ahead by itself, on some devices 8 MiB for a fetch of one. Commits would
-/// queue behind that, and a consumer of many partitions would spend its share on bytes that it wants much later.
+/// Knows which bytes a read of old records touches, so that the kernel reads just those while commits share the
+/// device. The caller holds a reference to the segment's file, and the segment is ready.
 /// </summary>
 internal static class ExactReadAhead
 {
-    /// <summary>The kernel cuts a longer advice down to the device's read-ahead, which is rarely less.</summary>
-    private const int AdviceBytesMax = 128 * 1024;
-
     /// <summary>A reader that names no bound may stop early.</summary>
-    private const int BytesMax = 2 * 1024 * 1024;
+    private const int UnboundedBytesMax = 2 * 1024 * 1024;
 
-    /// <summary>The caller holds a reference to the segment's file, and the segment is ready.</summary>
+    /// <summary>For a read that is made now, as one piece.</summary>
     public static void Begin(in SegmentView view, long offset, int maxBytes)
     {
-        var (segment, file) = (view.Segment, view.Segment.Log);
-        if (!DiskAccess.IsBackground || !LinuxCalls.AreUsed || !file.Disk.Device.HasCommits
-            || file.File.Handle is not { } handle || SegmentReader.IsAtHand(view, offset, maxBytes))
+        var file = view.Segment.Log;
+        if (DiskAccess.IsBackground && file.Disk.Device.HasCommits && file.File.Handle is not null
+            && !SegmentReader.IsAtHand(view, offset, maxBytes))
         {
-            return;
+            var (start, end) = RangeOf(view, offset, Math.Min(maxBytes, UnboundedBytesMax));
+            PageCache.Request(file, start, Math.Min(end, file.CachedFrom));
         }
+    }
 
-        // The check covers whole blocks, and one more batch on each side.
-        const int MarginBytes = 2 * VerifiedBytes.BlockBytes;
-        long start = segment.Contains(offset) ? segment.Index.PositionAtOrBefore(offset) : 0;
-        var end = Math.Min(start + Math.Min(maxBytes, BytesMax) + MarginBytes, file.CachedFrom);
-        DiskAccess.BeforeWait(file.Disk, "fadvise", file.Disk.Path);
-        for (var at = Math.Max(0, start - MarginBytes); at < Math.Min(end, view.SizeInBytes); at += AdviceBytesMax)
-        {
-            _ = Libc.Advise(handle, at, Math.Min(AdviceBytesMax, end - at), Libc.NeededSoon);
-        }
+    /// <summary>For a fetch that can wait for its turns; null if it need not.</summary>
+    public static PageLoad? FindLoad(in SegmentView view, long offset, int maxBytes, BacklogKind kind)
+    {
+        var (start, end) = RangeOf(view, offset, maxBytes);
+        return PageLoad.Find(view.Segment.Log, kind, start, end, endMax: end);
+    }
+
+    // The check covers whole blocks, and one more batch on each side.
+    private static (long Start, long End) RangeOf(in SegmentView view, long offset, int maxBytes)
+    {
+        const int BlockBytes = VerifiedBytes.BlockBytes;
+        var (segment, index) = (view.Segment, view.Segment.Index);
+        long start = segment.Contains(offset) ? index.PositionAtOrBefore(offset) : 0;
+        var runEnd = Math.Max(start + maxBytes, index.BatchStartAfter(start) ?? view.SizeInBytes);
+        var checkedEnd = index.BatchStartAfter(runEnd + BlockBytes) ?? view.SizeInBytes;
+        return (Math.Max(0, start - (2 * BlockBytes)), Math.Min(checkedEnd + (long)BlockBytes, view.SizeInBytes));
     }
 }

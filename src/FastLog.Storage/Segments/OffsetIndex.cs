@@ -25,6 +25,12 @@ internal sealed class OffsetIndex(IFile file, IndexCache cache, long baseOffset)
     /// <summary>The last known batch start at or before a position.</summary>
     public int BatchStartAtOrBefore(long position) => Floor(new ByPosition(position)).Position;
 
+    /// <summary>The first known batch start after a position; null when the index knows none.</summary>
+    public int? BatchStartAfter(long position) =>
+        Floor(new ByPosition(position), stackalloc byte[EntrySizeBytes]) + 1 is var next && next < Count
+            ? this[next].Position
+            : null;
+
     /// <summary>Drops the entries of batches at or beyond an offset.</summary>
     public void TruncateTo(long offset) => TruncateAbove(new ByOffset(offset - baseOffset - 1));
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using FastLog.Platform.Sharing;
 using FastLog.Records;
 using FastLog.Storage.Gathering;
 
@@ -33,6 +34,9 @@ internal sealed class SegmentAppender(LogSegment segment, GatheringFile file)
     /// segment only, under the log's lock.
     /// </summary>
     public int CommittedBytes { get; set; }
+
+    /// <inheritdoc cref="GatheringFile.IsDirect"/>
+    public bool IsDirect => file.IsDirect;
 
     /// <summary>Bytes appended since the last index entry.</summary>
     public int BytesSinceIndexEntry { get; set; }

@@ -9,6 +9,20 @@ internal static class SegmentArrayExtensions
     public static LogSegment Floor(this ImmutableArray<LogSegment> segments, long offset) =>
         segments[segments.FloorIndex(offset)];
 
+    /// <summary>The bytes from an offset to the log's end, if the records of its segment are equally large.</summary>
+    public static long EstimateBytesFrom(this ImmutableArray<LogSegment> segments, long offset)
+    {
+        var bytes = 0.0;
+        for (var i = segments.FloorIndex(offset); i < segments.Length; i++)
+        {
+            var (nextOffset, sizeInBytes) = segments[i].Tail;
+            var offsetsCount = Math.Max(1, nextOffset - segments[i].BaseOffset);
+            bytes += sizeInBytes * Math.Clamp((double)(nextOffset - offset) / offsetsCount, 0, 1);
+        }
+
+        return (long)bytes;
+    }
+
     public static int FloorIndex(this ImmutableArray<LogSegment> segments, long offset)
     {
         var (low, high) = (0, segments.Length - 1);

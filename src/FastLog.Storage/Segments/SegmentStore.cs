@@ -87,7 +87,7 @@ internal sealed class SegmentStore(DirectoryResources resources, string director
                 continue;
             string deleted = path + SegmentNames.Deleted;
             Space.UseReserve(() => Files.Rename(path, deleted));
-            Space.Removal.Add(deleted, delayMs);
+            Space.Removal.Add(deleted, delayMs, suffix == SegmentNames.Log ? segment.SizeInBytes : 0);
         }
     }
 

@@ -1,19 +1,19 @@
 using System.Buffers;
+using FastLog.Platform.Sharing;
 using FastLog.Records;
 using Microsoft.Win32.SafeHandles;
 
 namespace FastLog.Storage.Segments;
 
 /// <summary>
-/// Reads a closed segment once, from some batch to its end, and checks each batch. What the page cache does not have is
-/// read past it. It holds the segment's file until it is disposed, which any thread may do.
+/// Reads a closed segment once, from some batch to its end, and checks each batch. An upload reads its segment twice,
+/// so the bytes go through the page cache. It holds the segment's file until it is disposed, which any thread may do.
 /// </summary>
 public sealed class SegmentCopy : IDisposable
 {
     private readonly Lock _lock = new();
     private readonly SegmentSet _set;
     private readonly SegmentView _view;
-    private readonly DirectReader? _direct;
     private readonly Window _window;
     private int _position;
     private long _nextOffset;
@@ -23,9 +23,7 @@ public sealed class SegmentCopy : IDisposable
     internal SegmentCopy(SegmentSet set, in SegmentView view, int position, long offset)
     {
         (_set, _view, _position, _nextOffset) = (set, view, position, offset);
-        var file = view.Segment.Log.File;
-        _direct = view.Segment.Verified.UncachedBelow > position ? DirectReader.TryOpen(file) : null;
-        _window = new Window(_direct ?? file, position);
+        _window = new Window(view.Segment.Log.File, position);
     }
 
     /// <summary>The next whole batches, at least one; they are good until the next call.</summary>
@@ -63,6 +61,17 @@ public sealed class SegmentCopy : IDisposable
         }
     }
 
+    /// <summary>What <see cref="Next"/> needs from a disk that commits share; null for nothing.</summary>
+    internal PageLoad? FindLoad(int bytesMax)
+    {
+        lock (_lock)
+        {
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
+            return PageLoad.Find(
+                _view.Segment.Log, BacklogKind.Uploads, _position, (long)_position + bytesMax, _view.SizeInBytes);
+        }
+    }
+
     /// <summary>Lets go of the file.</summary>
     public void Dispose()
     {
@@ -72,7 +81,6 @@ public sealed class SegmentCopy : IDisposable
             {
                 _isDisposed = true;
                 _window.Dispose();
-                _direct?.Dispose();
                 _view.Segment.Log.Dispose();
             }
         }

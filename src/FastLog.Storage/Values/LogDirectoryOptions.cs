@@ -1,3 +1,5 @@
+using FastLog.Platform.Sharing;
+
 namespace FastLog.Storage;
 
 /// <summary>Whose directory it is, and how it is kept.</summary>
@@ -49,10 +51,10 @@ public sealed record LogDirectoryOptions
     public bool IsDirectWriteEnabled { get; init; } = true;
 
     /// <summary>They are from this rate of the directory's records on.</summary>
-    internal int DirectBytesPerSecondMin { get; init; } = 130_000_000;
+    internal int DirectBytesPerSecondMin { get; init; } = DiskSettings.Default.DirectBytesPerSecondMin;
 
     /// <summary>What the device is taken to do at first. A node tells its settings later, as they can change.</summary>
-    internal Platform.DiskLimit DiskLimit { get; init; }
+    internal DiskLimit DiskLimit { get; init; }
 
     /// <summary>After so many appends in quick succession a log is busy.</summary>
     internal int BusyAppendsMin { get; init; } = 16;
@@ -65,6 +67,11 @@ public sealed record LogDirectoryOptions
 
     /// <summary>The sizes and the time by which commits are planned.</summary>
     internal PlannerScale PlannerScale { get; init; } = PlannerScale.Real;
+
+    /// <summary>What the device's plan starts with. A node tells its bound on latency later, as that can change.
+    /// </summary>
+    internal DiskSettings DiskSettings =>
+        DiskSettings.Default with { Scale = PlannerScale, DirectBytesPerSecondMin = DirectBytesPerSecondMin };
 
     /// <summary>
     /// num.sync.threads.per.data.dir: how many threads sync the files of a group commit where the kernel has no

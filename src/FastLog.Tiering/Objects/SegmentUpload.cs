@@ -3,6 +3,7 @@ using FastLog.Platform;
 using FastLog.Records;
 using FastLog.Storage;
 using FastLog.Storage.Logs;
+using FastLog.Storage.Segments;
 using FastLog.Tiering.Stores;
 
 namespace FastLog.Tiering.Objects;
@@ -30,6 +31,9 @@ public sealed partial class SegmentUpload(
 
     /// <summary>Hears of each part. A wait for the quota is wanted, so it does not count.</summary>
     internal QueueProgress? Progress { get; init; }
+
+    /// <summary>How much of the range is done. Each of the two passes counts for half.</summary>
+    internal long DoneBytes => ((long)_position + _sentBytes) / 2;
 
     /// <summary>Stores the batches and their indexes.</summary>
     /// <param name="store">The store.</param>
@@ -92,15 +96,19 @@ public sealed partial class SegmentUpload(
         var (copy, disk) = await OnDiskAsync(() => (log.Ranges.OpenCopy(range), log.Disk)).ConfigureAwait(false);
         try
         {
-            await useAsync(() =>
-            {
-                ticket?.Renew();
-                return disk.RunAsync(DiskClass.Maintenance, () => copy.Next(Math.Min(PartBytesMax, chunkBytes)));
-            }).ConfigureAwait(false);
+            await useAsync(ReadAsync).ConfigureAwait(false);
         }
         finally
         {
             await disk.RunAsync(DiskClass.Maintenance, copy.Dispose).ConfigureAwait(false);
+        }
+
+        Task<ReadOnlyMemory<byte>> ReadAsync()
+        {
+            ticket?.Renew();
+            var bytesMax = Math.Min(PartBytesMax, chunkBytes);
+            return PageLoad.RunBeforeAsync(
+                disk, DiskClass.Maintenance, () => copy.FindLoad(bytesMax), () => copy.Next(bytesMax));
         }
     }
 

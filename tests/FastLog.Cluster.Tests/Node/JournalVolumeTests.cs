@@ -1,8 +1,8 @@
 using FastLog.Cluster.Failover;
 using FastLog.Cluster.Health;
+using FastLog.Platform.Sharing;
 using FastLog.Protocol;
 using FastLog.Storage;
-using FastLog.Storage.Flushing.Planning;
 
 namespace FastLog.Cluster.Tests.Node;
 

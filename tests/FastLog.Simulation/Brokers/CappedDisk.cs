@@ -26,7 +26,7 @@ internal sealed record CappedDisk(int BytesPerMs, int MsPerWrite, int BlockBytes
         options with
         {
             PlannerScale = new(BlockBytes, WindowMs: 100),
-            DiskLimit = new(Bytes: 5 * BytesPerMs, Requests: 0.5 / MsPerWrite),
+            DiskLimit = new(Bytes: 5 * BytesPerMs, Requests: 2_048.0 / MsPerWrite / BlockBytes),
             DirectBytesPerSecondMin = 0,
         };
 

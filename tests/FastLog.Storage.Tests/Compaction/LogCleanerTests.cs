@@ -54,6 +54,23 @@ public sealed class LogCleanerTests
     }
 
     [Fact]
+    public void Only_logs_that_were_due_at_the_last_look_count_for_the_backlog()
+    {
+        PartitionLog[] due = [Fill(_stand.Log, 3), Fill(Open("other", _stand.Config), 3)];
+        var unsealed = Fill(Open("unsealed", _stand.Config), 3, seals: false);
+        using var cleaner = Cleaner();
+
+        Assert.True(CleanNext(cleaner));
+        Assert.All(due, log => Assert.True(log.Compaction.IsDue));
+        Assert.False(unsealed.Compaction.IsDue);
+
+        Assert.True(CleanNext(cleaner));
+        Assert.Single(due, log => log.Compaction.IsDue);
+        Assert.False(CleanNext(cleaner));
+        Assert.DoesNotContain(due, log => log.Compaction.IsDue);
+    }
+
+    [Fact]
     public void Damage_takes_one_log_out_with_one_line()
     {
         Fill(_stand.Log, 3);

@@ -17,7 +17,7 @@ public sealed class DelayedRemovalTests
         foreach (var path in paths)
         {
             disk.WriteAll(path, "old"u8);
-            removal.Add(path, delayMs: 0);
+            removal.Add(path, delayMs: 0, sizeInBytes: 3);
         }
 
         disk.Fault = (call, _) =>
@@ -29,7 +29,10 @@ public sealed class DelayedRemovalTests
         clock.Advance(1_000);
         Assert.Equal(leftCount, paths.Count(disk.FileExists));
 
-        clock.Advance(29_000);
+        clock.Advance(2_000);
+        Assert.Equal(3 * paths.Count(disk.FileExists), removal.OverdueBytes);
+
+        clock.Advance(27_000);
         Assert.DoesNotContain(paths, disk.FileExists);
     }
 }

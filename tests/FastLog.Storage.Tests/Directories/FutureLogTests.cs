@@ -33,6 +33,20 @@ public sealed class FutureLogTests : IAsyncDisposable
     }
 
     [Fact]
+    public void Each_run_of_a_copy_is_sent_to_the_disk_before_the_next_one_is_read()
+    {
+        var log = Create(_a);
+        Append(log, 5, "before");
+        var future = _b.BeginMove(log);
+        List<long> writtenEnds = [];
+        _files.OnWriteBack = (position, sizeInBytes) => writtenEnds.Add(position + sizeInBytes);
+
+        var copiedBytes = future.Copy(CopiedBytes);
+
+        Assert.Equal([copiedBytes!.Value], writtenEnds);
+    }
+
+    [Fact]
     public void Whoever_holds_the_log_goes_on_with_it_in_the_other_directory()
     {
         var log = Create(_a);

@@ -1,4 +1,4 @@
-using FastLog.Platform;
+using FastLog.Platform.Sharing;
 
 namespace FastLog.Storage.Tests.Directories;
 
@@ -43,6 +43,21 @@ public sealed class KnownDiskLimitTests
 
         _stand.Directory.DiskLimit.Configure(new(200e6, 0));
         Assert.Equal(Learned with { Bytes = 200e6 }, Device.Limit);
+    }
+
+    [Theory]
+    [InlineData(123e6, 2_670, false)]
+    [InlineData(125e6, 9_000, false)]
+    [InlineData(60e6, 3_000, true)]
+    [InlineData(250e6, 3_000, true)]
+    [InlineData(125e6, 1_000, true)]
+    public void Only_a_measurement_far_from_the_settings_contradicts_them(double bytes, double requests, bool does)
+    {
+        _stand.Directory.DiskLimit.Configure(new(125e6, 3_000));
+
+        Device.Assume(new(bytes, requests));
+
+        Assert.Equal(does, _stand.Directory.DiskLimit.ContradictsSettings);
     }
 
     [Theory]

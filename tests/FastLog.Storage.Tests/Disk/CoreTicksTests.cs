@@ -1,4 +1,4 @@
-using FastLog.Platform;
+using FastLog.Platform.Sharing;
 
 namespace FastLog.Storage.Tests.Disk;
 

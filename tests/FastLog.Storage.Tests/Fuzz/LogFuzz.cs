@@ -59,7 +59,7 @@ internal sealed class LogFuzz
             PlannerScale = isPlanned
                 ? new(BlockBytes: 4 << (seed % 4), WindowMs: 400)
                 : LogStand.Options.PlannerScale,
-            DiskLimit = isPlanned ? new(Bytes: 1_000, Requests: 0.1) : default,
+            DiskLimit = isPlanned ? new(Bytes: 1_000, Requests: 400.0 / (4 << (seed % 4))) : default,
         };
         _stand = new LogStand(seed: seed, config: config, logs: _logs.Length, options: options, logger: _logger);
         // These logs change between direct writes and the page cache all the time. A write that is cut within a batch's

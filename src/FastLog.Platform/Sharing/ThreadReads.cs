@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using FastLog.Records;
 
-namespace FastLog.Platform;
+namespace FastLog.Platform.Sharing;
 
 /// <summary>
 /// Asks Linux what a thread has made devices read. Only the kernel knows which reads missed the page cache, and how far

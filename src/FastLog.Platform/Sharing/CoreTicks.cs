@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace FastLog.Platform;
+namespace FastLog.Platform.Sharing;
 
 /// <summary>How the cores of a machine have spent their time since it started.</summary>
 /// <param name="Total">All of that time.</param>

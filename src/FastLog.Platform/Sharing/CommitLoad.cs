@@ -1,4 +1,4 @@
-namespace FastLog.Storage.Flushing.Planning;
+namespace FastLog.Platform.Sharing;
 
 /// <summary>How the commits of a log directory have lately loaded its device, and how they are planned.</summary>
 /// <param name="BusyShare">The share of the time in which commits waited for the device, from 0 to 1.</param>

@@ -1,0 +1,79 @@
+namespace FastLog.Platform.Sharing;
+
+/// <summary>
+/// Follows the size of one backlog. The urgency rises step by step while the class waits for the disk and its backlog
+/// does not drain, and falls otherwise. A state machine, whose times are seconds on any one clock.
+/// </summary>
+internal sealed class BacklogTrend(BacklogKind kind)
+{
+    /// <summary>Work is finished in steps, so the growth is taken over several of them.</summary>
+    private const double RecentSeconds = 4;
+
+    /// <summary>The urgency goes from 0 to 1 in this time. Above 1 it is slower, to see what each step has brought.
+    /// </summary>
+    private const double UrgencySeconds = 3;
+
+    /// <summary>Rounds get longer until a backlog shrinks by this share of the disk's rate.</summary>
+    private const double BriskShare = 0.2;
+
+    /// <summary>Producers give up rate until it shrinks by this share. A level backlog would never end.</summary>
+    private const double DrainingShare = 0.05;
+
+    private readonly Queue<Mark> _recent = [];
+    private Mark _last;
+    private Mark _lowest;
+
+    public Backlog Current { get; private set; } = new(kind);
+
+    /// <param name="sizeInBytes">The backlog now; 0 while the class has nothing that it could do.</param>
+    /// <param name="busySeconds">For how long the class has had a piece at the disk, ever.</param>
+    /// <param name="diskBytesPerSecond">What the disk is known to do.</param>
+    /// <param name="now">The time.</param>
+    public void Note(long sizeInBytes, double busySeconds, double diskBytesPerSecond, double now)
+    {
+        var (mark, passed) = (new Mark(now, sizeInBytes, busySeconds), now - _last.At);
+        if (passed <= 0)
+        {
+            return;
+        }
+
+        // Work that has just fallen due, as when segments close, has not grown: its trend begins here.
+        if (sizeInBytes == 0 || _last.SizeInBytes == 0)
+        {
+            _recent.Clear();
+        }
+
+        _recent.Enqueue(mark);
+        while (_recent.Count > 2 && now - _recent.Peek().At > RecentSeconds)
+        {
+            _recent.Dequeue();
+        }
+
+        // A short relief halves the time of growth, so that one good second does not end a warning.
+        var growth = mark.GrowthSince(_recent.Peek());
+        var growingSeconds = growth > 0 ? Current.GrowingSeconds + passed : Math.Floor(Current.GrowingSeconds / 2);
+        _lowest = growingSeconds == 0 || _recent.Count == 1 || sizeInBytes <= _lowest.SizeInBytes ? mark : _lowest;
+        var next = Current with
+        {
+            SizeInBytes = sizeInBytes,
+            GrowingSeconds = _lowest == mark ? 0 : growingSeconds,
+            LastingGrowth = mark.GrowthSince(_lowest),
+            BusyShare = Math.Min(1, (busySeconds - _last.BusySeconds) / passed),
+        };
+        var wanted = sizeInBytes == 0 || !next.WaitsForDisk || growth <= -BriskShare * diskBytesPerSecond ? 0
+            : next.IsProtective && growth > -DrainingShare * diskBytesPerSecond ? 2
+            : 1;
+        (Current, _last) = (next with { Urgency = Approach(next.Urgency, wanted, passed / UrgencySeconds) }, mark);
+    }
+
+    private static double Approach(double urgency, double wanted, double step) =>
+        urgency > 1 || (urgency == 1 && wanted > 1)
+            ? Math.Clamp(Math.Max(1, wanted), urgency - (step / UrgencySeconds), urgency + (step / UrgencySeconds))
+            : Math.Clamp(Math.Min(1, wanted), urgency - step, urgency + step);
+
+    private readonly record struct Mark(double At, long SizeInBytes, double BusySeconds)
+    {
+        public double GrowthSince(Mark before) =>
+            At > before.At ? (SizeInBytes - before.SizeInBytes) / (At - before.At) : 0;
+    }
+}

@@ -1,0 +1,298 @@
+namespace FastLog.Platform.Sharing;
+
+/// <summary>
+/// The device under one log directory. It counts what the device is given, makes a new <see cref="DiskPlan"/> after
+/// each window, and hands out the turns of background work. Thread-safe, and no call waits or takes another lock.
+/// </summary>
+internal sealed class DiskDevice
+{
+    /// <summary>After so long without a commit there is nothing to protect. The load is a mean over this time too.
+    /// </summary>
+    private const double RecentSeconds = 1;
+
+    /// <summary>The shares of CommitLoad are means over about this time, so that advice does not come and go.</summary>
+    private const double AdviceSeconds = 10;
+
+    private static readonly BacklogKind[] Kinds = Enum.GetValues<BacklogKind>();
+
+    private readonly Lock _lock = new();
+    private readonly TimeProvider _time;
+    private readonly CoreGauge? _cores;
+    private readonly long _openedAt;
+    private readonly LimitMeter _meter;
+    private readonly DiskLatency _latency = new();
+    private readonly BacklogTrend[] _trends = Array.ConvertAll(Kinds, kind => new BacklogTrend(kind));
+    private readonly Backlog[] _backlogs = Array.ConvertAll(Kinds, kind => new Backlog(kind));
+    private readonly TurnQueue<TaskCompletionSource<DiskTurn>>[] _turns =
+        Array.ConvertAll(Kinds, _ => new TurnQueue<TaskCompletionSource<DiskTurn>>());
+
+    /// <summary>Whether a class has begun a piece since the last step of the flusher ended.</summary>
+    private readonly bool[] _hasHadTurn = new bool[Kinds.Length];
+    private DiskSettings _settings;
+    private DiskWindow _window;
+    private DiskLoad _load;
+    private DiskPlan _plan;
+    private CommitLoad _commitLoad;
+    private volatile Readers _cachedFrom;
+    private long _movedBytes;
+    private double _advancedAt;
+    private double _quietAt;
+    private bool _isBusy;
+
+    /// <param name="time">The clock.</param>
+    /// <param name="settings">The bounds of the plan; null for the defaults.</param>
+    /// <param name="cores">Null where the clock is not that of the machine.</param>
+    public DiskDevice(TimeProvider time, DiskSettings? settings = null, CoreGauge? cores = null)
+    {
+        (_time, _settings, _cores, _openedAt) = (time, settings ?? DiskSettings.Default, cores, time.GetTimestamp());
+        _meter = new LimitMeter(_settings.Scale);
+        Replan();
+    }
+
+    /// <inheritdoc cref="LimitMeter.Limit"/>
+    public DiskLimit Limit => Read(static device => device._meter.Limit);
+
+    public DiskPlan Plan => Read(static device => device._plan);
+
+    /// <summary>How the commits have lately loaded the device.</summary>
+    public CommitLoad CommitLoad => Read(static device => device._commitLoad);
+
+    /// <summary>The backlog of each class, as it was last noted.</summary>
+    public Backlog[] Backlogs => Read(static device => device._backlogs.ToArray());
+
+    /// <summary>The plan's <see cref="DiskPlan.CachedFrom"/>, without a lock, because every append asks.</summary>
+    public Readers CachedFrom => _cachedFrom;
+
+    /// <summary>The number of the window that is being counted.</summary>
+    public long WindowNumber { get; private set; } = 1;
+
+    /// <summary>The bytes that the device has read and written since the directory was opened.</summary>
+    public long MovedBytes => Volatile.Read(ref _movedBytes);
+
+    /// <summary>Whether the device has made a commit within the last moments.</summary>
+    public bool HasCommits => Now < Volatile.Read(ref _quietAt);
+
+    /// <summary>The seconds since the directory was opened.</summary>
+    public double Now => _time.GetElapsedTime(_openedAt).TotalSeconds;
+
+    /// <inheritdoc cref="LimitMeter.Assume"/>
+    public void Assume(DiskLimit limit, DiskLimit configured = default)
+    {
+        lock (_lock)
+        {
+            _meter.Assume(limit, configured);
+            Replan();
+        }
+    }
+
+    /// <summary>Takes <c>log.flush.latency.max.ms</c> for the plans from now on.</summary>
+    public void BoundLatency(int latencyMsMax)
+    {
+        lock (_lock)
+        {
+            _settings = _settings with { LatencyMsMax = latencyMsMax };
+        }
+    }
+
+    /// <summary>A round was planned.</summary>
+    /// <param name="round">Its commits.</param>
+    /// <param name="newLogsCount">Its logs whose small commit is their first in this window.</param>
+    /// <param name="isJournalApart">Whether the journal lies on another device.</param>
+    public void NoteRound(in RoundSplit round, int newLogsCount, bool isJournalApart)
+    {
+        lock (_lock)
+        {
+            _window.Add(round);
+            _window.SmallLogsCount += newLogsCount;
+            _load = _load.IsJournalApart == isJournalApart ? _load : _load with { IsJournalApart = isJournalApart };
+        }
+    }
+
+    /// <summary>A step of the flusher, which began at some <see cref="Now"/>, has written and synced.</summary>
+    public void NoteStep(double began, bool isJournal, bool keepsUp = false)
+    {
+        lock (_lock)
+        {
+            var now = Now;
+            _quietAt = now + RecentSeconds;
+            Array.Clear(_hasHadTurn);
+            if (_latency.NoteStep(began, now, isJournal, keepsUp) is > 0 and var slowSeconds)
+            {
+                _window.SlowSeconds += slowSeconds;
+                _window.SlowStepsCount++;
+            }
+        }
+    }
+
+    /// <summary>Lets time pass, and makes a new plan when the window is long enough.</summary>
+    /// <param name="isBusy">Whether the flusher has work from now on; null if that has not changed.</param>
+    public void Advance(bool? isBusy = null)
+    {
+        lock (_lock)
+        {
+            var now = Now;
+            _window.Seconds += now - _advancedAt;
+            _window.BusySeconds += _isBusy ? now - _advancedAt : 0;
+            (_advancedAt, _isBusy) = (now, isBusy ?? _isBusy);
+
+            // The flusher ends a busy window between two steps, so that the window has the bytes of its own time.
+            if (_window.Seconds * 1000 >= _settings.Scale.WindowMs && (isBusy is not null || !HasCommits))
+            {
+                EndWindow();
+            }
+
+            foreach (var kind in Kinds)
+            {
+                BeginTurns(kind);
+            }
+        }
+    }
+
+    /// <summary>Counts the bytes of commits and of their write-out.</summary>
+    public void CountPlanned(long bytes) => Count(planned: bytes);
+
+    /// <summary>Counts writes of logs without syncs, which no commit waits for.</summary>
+    public void CountUnsynced(long bytes) => Count(unsynced: bytes);
+
+    /// <summary>Counts what background work has made the device read or write.</summary>
+    public void CountBackground(long bytes) => Count(background: bytes);
+
+    /// <summary>Counts what a replica that catches up has appended. Its commit counts the device's bytes.</summary>
+    public void CountCopied(long bytes)
+    {
+        lock (_lock)
+        {
+            _window.CopiedBytes += bytes;
+        }
+    }
+
+    /// <summary>Hears how many bytes a class has yet to do. The node calls it once a second for each class.</summary>
+    public void NoteBacklog(BacklogKind kind, long sizeInBytes)
+    {
+        lock (_lock)
+        {
+            var (trend, now) = (_trends[(int)kind], Now);
+            var rate = _meter.Limit.Bytes > 0 ? _meter.Limit.Bytes : _meter.BestBytes;
+            trend.Note(sizeInBytes, _turns[(int)kind].BusySeconds(now), rate, now);
+            _backlogs[(int)kind] = trend.Current;
+        }
+    }
+
+    /// <summary>How large the next piece of a class may be.</summary>
+    public int PieceBytesOf(BacklogKind kind)
+    {
+        lock (_lock)
+        {
+            return _plan.InFlightBytesOf(_backlogs[(int)kind], HasCommits);
+        }
+    }
+
+    /// <summary>Whether the pieces of a class hang, so that its queue should not be made longer.</summary>
+    public bool IsHanging(BacklogKind kind)
+    {
+        lock (_lock)
+        {
+            return _turns[(int)kind].StillSeconds(Now) >= DiskExecutor.HangingTime.TotalSeconds;
+        }
+    }
+
+    /// <summary>Waits until a piece may go to the device. Its owner must then wait for nothing but that device.
+    /// </summary>
+    public Task<DiskTurn> TakeTurnAsync(BacklogKind kind, int sizeInBytes)
+    {
+        var turn = new TaskCompletionSource<DiskTurn>(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (_lock)
+        {
+            _turns[(int)kind].Add(turn, sizeInBytes, Now);
+            BeginTurns(kind);
+        }
+
+        return turn.Task;
+    }
+
+    /// <summary>The same for a thread of the disk that has nothing else to do meanwhile.</summary>
+    public DiskTurn TakeTurn(BacklogKind kind, int sizeInBytes) =>
+        TakeTurnAsync(kind, sizeInBytes).GetAwaiter().GetResult();
+
+    internal void EndTurn(BacklogKind kind, int sizeInBytes)
+    {
+        lock (_lock)
+        {
+            _turns[(int)kind].End(sizeInBytes, Now);
+            BeginTurns(kind);
+        }
+    }
+
+    // A piece waits only for one of its own class or for a commit, so no work waits while the disk is idle.
+    private void BeginTurns(BacklogKind kind)
+    {
+        var turns = _turns[(int)kind];
+        if (!turns.IsAnyWaiting || (_isBusy && _hasHadTurn[(int)kind] && _plan.HoldsBack(_backlogs[(int)kind])))
+        {
+            return;
+        }
+
+        while (turns.BeginNext(PieceBytesOf(kind)) is var (waiter, sizeInBytes))
+        {
+            _hasHadTurn[(int)kind] = true;
+            waiter.SetResult(new DiskTurn(this, kind, sizeInBytes));
+        }
+    }
+
+    private void Count(long planned = 0, long unsynced = 0, long background = 0)
+    {
+        if (planned + unsynced + background is not 0 and var bytes)
+        {
+            lock (_lock)
+            {
+                (_movedBytes, _window.MovedBytes) = (_movedBytes + bytes, _window.MovedBytes + bytes);
+                _window.UnsyncedBytes += unsynced;
+                _window.BackgroundBytes += background;
+            }
+        }
+    }
+
+    private void EndWindow()
+    {
+        var scale = _settings.Scale;
+        var isSaturated = _window.IsSaturated(scale);
+        var lacksCores = isSaturated && _cores?.WereFull() == true;
+        _meter.Observe(_window, isSaturated && !lacksCores);
+        var load = _window.Load(scale) with
+        {
+            LatencySeconds = _latency.Seconds,
+            BestBytes = _meter.BestBytes,
+            IsSaturated = isSaturated && !lacksCores,
+            LacksCores = lacksCores,
+            IsJournalApart = _load.IsJournalApart,
+        };
+        _load = _load.Towards(load, Math.Min(1, 2 * _window.Seconds / RecentSeconds));
+        Replan();
+
+        var weight = Math.Min(1, _window.Seconds / AdviceSeconds);
+        _commitLoad = new CommitLoad(
+            double.Lerp(_commitLoad.BusyShare, _window.BusySeconds / _window.Seconds, weight),
+            double.Lerp(_commitLoad.SaturatedShare, isSaturated ? 1 : 0, weight),
+            double.Lerp(_commitLoad.JournalShare, _window.JournalShare, weight),
+            _window.WroteOnce ? _plan.ForCommits.Bytes / _plan.ForCommits.Requests : null,
+            _meter.Limit.Bytes)
+        {
+            SaturatedSeconds = _commitLoad.SaturatedSeconds + (isSaturated ? _window.Seconds : 0),
+        };
+        (_window, WindowNumber) = (default, WindowNumber + 1);
+    }
+
+    private void Replan()
+    {
+        _plan = DiskPlan.Of(_meter.Current, _load, _backlogs, _settings, _plan);
+        _cachedFrom = _plan.CachedFrom;
+    }
+
+    private T Read<T>(Func<DiskDevice, T> read)
+    {
+        lock (_lock)
+        {
+            return read(this);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+namespace FastLog.Platform.Sharing;
+
+/// <summary>What a device has lately been asked to do in a second, whichever way the plan then chose.</summary>
+internal readonly record struct DiskLoad
+{
+    /// <summary>The bytes of all committed records.</summary>
+    public double RecordBytes { get; init; }
+
+    /// <summary>The bytes of the small commits, which may go through the journal or to their segments.</summary>
+    public double SmallBytes { get; init; }
+
+    /// <summary>The number of the small commits.</summary>
+    public double SmallCommits { get; init; }
+
+    /// <summary>How many different logs have such commits. This one is no rate.</summary>
+    public double SmallLogsCount { get; init; }
+
+    /// <summary>The producers' writes that leave no choice: large commits, and logs without syncs.</summary>
+    public DiskCost Fixed { get; init; }
+
+    /// <summary>What background work reads and writes, the commits of replicas that catch up included.</summary>
+    public double BackgroundBytes { get; init; }
+
+    /// <summary>The device's latency when it has no queue.</summary>
+    public double LatencySeconds { get; init; }
+
+    /// <summary>The highest rate of bytes that the device has kept up. It stands in for an unknown limit.</summary>
+    public double BestBytes { get; init; }
+
+    /// <summary>Whether commits have queued for the device.</summary>
+    public bool IsSaturated { get; init; }
+
+    /// <summary>Whether commits have queued because the cores were full.</summary>
+    public bool LacksCores { get; init; }
+
+    /// <summary>Whether the journal lies on another device.</summary>
+    public bool IsJournalApart { get; init; }
+
+    /// <summary>The mean size of a small commit in rounds of some length, if its logs are equally busy.</summary>
+    public double SmallCommitBytesAt(double roundSeconds) => SmallCommits > 0
+        ? Math.Max(SmallBytes / SmallCommits, SmallBytes * roundSeconds / Math.Max(1, SmallLogsCount))
+        : 1;
+
+    /// <summary>
+    /// Moves the rates towards those of a new window, so that a burst after a stall changes no plan. Commits that have
+    /// risen by half count at once, because a queue would build up meanwhile.
+    /// </summary>
+    public DiskLoad Towards(in DiskLoad next, double weight) => next.SmallBytes > 1.5 * SmallBytes ? next : next with
+    {
+        SmallBytes = double.Lerp(SmallBytes, next.SmallBytes, weight),
+        SmallCommits = double.Lerp(SmallCommits, next.SmallCommits, weight),
+        Fixed = Fixed + ((next.Fixed - Fixed) * weight),
+        BackgroundBytes = double.Lerp(BackgroundBytes, next.BackgroundBytes, weight),
+    };
+}

@@ -1,0 +1,136 @@
+namespace FastLog.Platform.Sharing;
+
+/// <summary>
+/// Keeps the limit of one device, which starts from the settings or the last run. A throttled volume looks idle until
+/// it meets a cap, so only two things change the bytes: a higher rate that the device has kept up, and the rate at
+/// which the journal queued. The requests rise while the device moves all its bytes, and fall when it does not.
+/// A state machine.
+/// </summary>
+internal sealed class LimitMeter(PlannerScale scale)
+{
+    /// <summary>Commits that queue at a lower rate wait for something else than bytes.</summary>
+    public const double BytesPerSecondMin = 1e6;
+
+    /// <summary>Two measurements of one cap differ by less than this share.</summary>
+    private const double Tolerance = 0.07;
+
+    /// <summary>One window may be a volume's burst or a stall of the machine, so each conclusion needs three.</summary>
+    private const int WindowsCount = 3;
+
+    /// <summary>The requests rise quickly up to where they last ran out, and slowly beyond that while commits
+    /// queue anyway.</summary>
+    private const double QuickGrowth = 1.2;
+    private const double SlowGrowth = 1.005;
+
+    /// <summary>A volume that has grown would never show it while the plan spares it. So measured bytes expire after
+    /// this time of writing once, and the journal measures them again.</summary>
+    private const double ExpirySeconds = 600;
+
+    private readonly DiskLimit[] _recent = new DiskLimit[WindowsCount];
+    private DiskLimit _configured;
+    private long _windowsCount;
+    private int _queuedCount;
+    private int _unjudgedCount;
+    private double _onceSeconds;
+    private double _requestsCeiling = double.PositiveInfinity;
+
+    /// <summary>The requests before the last conclusion, which tell whether that raised or lowered them.</summary>
+    private double _requestsBefore;
+
+    public DiskLimit Limit { get; private set; }
+
+    /// <summary>The limit that the plan is made for. Bytes that have expired give way to those of the settings.
+    /// </summary>
+    public DiskLimit Current => _onceSeconds < ExpirySeconds ? Limit
+        : Limit with { Bytes = _configured.Bytes > 0 ? Math.Max(_configured.Bytes, Limit.Bytes) : 0 };
+
+    /// <inheritdoc cref="DiskLoad.BestBytes"/>
+    public double BestBytes { get; private set; }
+
+    /// <summary>Starts again from what the settings or the last run say.</summary>
+    /// <param name="limit">Where to start.</param>
+    /// <param name="configured">What the settings say of that; 0 for a key that is not set.</param>
+    public void Assume(DiskLimit limit, DiskLimit configured)
+    {
+        (Limit, _configured) = (limit.WithGuess(), configured);
+        _requestsCeiling = configured.Requests > 0 ? configured.Requests : double.PositiveInfinity;
+        (_requestsBefore, _queuedCount, _unjudgedCount, _onceSeconds) = (Limit.Requests, 0, 0, 0);
+    }
+
+    /// <param name="window">What the device has just done.</param>
+    /// <param name="isSaturated">Whether commits queued for the device, and not for a core.</param>
+    public void Observe(in DiskWindow window, bool isSaturated)
+    {
+        var rates = _recent[_windowsCount++ % WindowsCount] = window.Rates(scale);
+        Span<DiskLimit> sorted = [.. _recent];
+        sorted.Sort(static (one, other) => one.Bytes.CompareTo(other.Bytes));
+        BestBytes = Math.Max(BestBytes, sorted[0].Bytes);
+        if (Limit.Bytes > 0 && sorted[0].Bytes > Limit.Bytes)
+        {
+            SetBytes(sorted[0].Bytes);
+        }
+
+        _onceSeconds += window.WroteOnce ? window.Seconds : 0;
+        _queuedCount = isSaturated && rates.Bytes >= BytesPerSecondMin ? Math.Min(_queuedCount + 1, WindowsCount) : 0;
+        if (++_unjudgedCount >= WindowsCount && _queuedCount is 0 or WindowsCount)
+        {
+            var requests = Limit.Requests;
+            Judge(window, least: sorted[0], median: sorted[1], most: sorted[2]);
+            (_requestsBefore, _unjudgedCount) = (requests, 0);
+        }
+    }
+
+    private void Judge(in DiskWindow last, DiskLimit least, DiskLimit median, DiskLimit most)
+    {
+        // Two short windows speak against requests that have just changed. Settled ones take three.
+        var (bytes, requests) = Current;
+        var hasChanged = Math.Abs(requests - _requestsBefore) > Tolerance * requests / 2;
+        var share = bytes > 0 ? (hasChanged ? median : most).Bytes / bytes : 0;
+        if (share >= 1 - Tolerance)
+        {
+            // The bytes are the tighter cap, so the device may have requests to spare.
+            var rises = last.LacksRequests && median.Bytes >= (1 - Tolerance) * bytes;
+            _requestsCeiling *= rises && _queuedCount > 0 && requests >= _requestsCeiling ? SlowGrowth : 1;
+            SetRequests(rises ? Math.Min(requests * QuickGrowth, _requestsCeiling) : requests);
+        }
+        else if (_queuedCount == 0)
+        {
+            // Either the load has fallen, or the last rise was too much.
+            SetRequests(_requestsBefore > 0 ? Math.Min(requests, _requestsBefore) : requests);
+        }
+        else if (last.WroteOnce && bytes > 0)
+        {
+            // The requests get the blame first. If the bytes stay short, that repeats until the journal takes all.
+            _requestsCeiling = Math.Min(most.Requests, requests);
+            SetRequests(_requestsCeiling * share);
+        }
+        else if (!last.WroteOnce && ShowsCapOnBytes(least, most))
+        {
+            SetBytes(median.Bytes);
+            _onceSeconds = 0;
+        }
+    }
+
+    // A rate that swings has another cause than a cap, such as new files. Large commits may have met the set requests.
+    private bool ShowsCapOnBytes(DiskLimit least, DiskLimit most) => most.Bytes < QuickGrowth * least.Bytes
+        && (_configured.Requests == 0 || QuickGrowth * most.Requests < _configured.Requests);
+
+    private void SetRequests(double requests) => Limit = Limit with { Requests = requests };
+
+    private void SetBytes(double bytes)
+    {
+        var guess = new DiskLimit(bytes, Requests: 0).WithGuess();
+        if (Limit.Bytes > 0 && Math.Abs(bytes - Limit.Bytes) > Tolerance * Limit.Bytes)
+        {
+            _requestsCeiling = double.PositiveInfinity;
+
+            // On what seems another device, the requests are found from below. Too many would hide its bytes.
+            Limit = bytes > QuickGrowth * Limit.Bytes ? guess : Limit;
+        }
+
+        // Fewer requests than a stream takes mean nothing, and would take long to rise again.
+        Limit = Limit.Requests > 0
+            ? new(bytes, Math.Max(Limit.Requests, DiskCost.OfStream(bytes, scale).Requests))
+            : guess;
+    }
+}

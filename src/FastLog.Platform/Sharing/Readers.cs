@@ -1,0 +1,24 @@
+namespace FastLog.Platform.Sharing;
+
+/// <summary>Who is going to read a log's new records. A later value has more need of the page cache.</summary>
+internal enum Readers
+{
+    /// <summary>Nobody has read the log lately.</summary>
+    None,
+
+    /// <summary>All readers keep up, so the tail cache serves them.</summary>
+    AtTail,
+
+    /// <summary>A late consumer may yet appear, or the late reader is further behind than the page cache reaches.
+    /// </summary>
+    Expected,
+
+    /// <summary>A reader has come too late for the tail cache.</summary>
+    Late,
+
+    /// <summary>An upload or the cleaner reads every record once its segment is closed.</summary>
+    BackgroundTask,
+
+    /// <summary>Comes after all readers. As a plan's bound, it leaves the page cache to no log.</summary>
+    Nobody,
+}

@@ -1,0 +1,160 @@
+using FastLog.Platform.Sharing;
+
+namespace FastLog.Storage.Tests.Sharing;
+
+/// <summary>How background work takes turns, and how its backlog is judged.</summary>
+public sealed class DiskTurnTests
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
+    private readonly ManualClock _clock = new();
+    private readonly DiskDevice _device;
+
+    public DiskTurnTests()
+    {
+        _device = new(_clock);
+        _device.Assume(new(100e6, 3_000));
+        _device.NoteStep(_device.Now, isJournal: true);
+    }
+
+    private int PieceBytes => _device.PieceBytesOf(BacklogKind.Consumers);
+
+    [Fact]
+    public async Task Clients_of_a_class_take_turns_in_their_order_and_other_classes_do_not_wait_for_them()
+    {
+        var first = await Ask(BacklogKind.Consumers);
+        var (second, third) = (Ask(BacklogKind.Consumers), Ask(BacklogKind.Consumers));
+
+        Assert.True(Ask(BacklogKind.Uploads).IsCompleted);
+        Assert.False(second.IsCompleted);
+
+        first.Dispose();
+        var again = Ask(BacklogKind.Consumers);
+        (await second.WaitAsync(Patience)).Dispose();
+        await third.WaitAsync(Patience);
+        Assert.False(again.IsCompleted);
+    }
+
+    [Fact]
+    public void Small_pieces_share_the_room_of_their_class()
+    {
+        var turns = Enumerable.Range(0, 5).Select(_ => Ask(BacklogKind.Consumers, PieceBytes / 4)).ToList();
+
+        Assert.Equal([true, true, true, true, false], turns.Select(turn => turn.IsCompleted));
+    }
+
+    [Theory]
+    [InlineData(nameof(BacklogKind.Consumers), false)]
+    [InlineData(nameof(BacklogKind.Replicas), true)]
+    public async Task On_a_full_disk_only_protective_work_gets_a_second_piece_within_a_commit(string name, bool does)
+    {
+        var kind = Enum.Parse<BacklogKind>(name);
+        _device.CountBackground(100_000_000);
+        _clock.Advance(TimeSpan.FromSeconds(0.2));
+        _device.Advance(isBusy: true);
+        (await Ask(kind)).Dispose();
+
+        var second = Ask(kind);
+        Assert.Equal(does, second.IsCompleted);
+
+        _device.Advance(isBusy: false);
+        Assert.True(second.IsCompleted);
+    }
+
+    [Theory]
+    [InlineData(40, 1e9, nameof(Readers.Late))]
+    [InlineData(80, 1e9, nameof(Readers.BackgroundTask))]
+    [InlineData(40, 1e11, nameof(Readers.BackgroundTask))]
+    public void A_full_disk_caches_for_a_late_reader_that_is_near_unless_producers_need_the_requests(
+        int megabytes, double backlogBytes, string cachedFrom)
+    {
+        var load = new DiskLoad
+        {
+            SmallBytes = megabytes * 1e6,
+            SmallCommits = megabytes * 60,
+            SmallLogsCount = 96,
+            BackgroundBytes = 40e6,
+        };
+        Backlog late = new(BacklogKind.Consumers) { SizeInBytes = (long)backlogBytes, BusyShare = 1 };
+        var settings = DiskSettings.Default with { PageCacheBytes = 10_000_000_000 };
+
+        Assert.Equal(cachedFrom, $"{DiskPlan.Of(new(125e6, 3_000), load, [late], settings, default).CachedFrom}");
+    }
+
+    [Fact]
+    public void A_disk_without_commits_takes_large_pieces()
+    {
+        Assert.Equal(400_000, PieceBytes);
+
+        _clock.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(8 * 1024 * 1024, PieceBytes);
+    }
+
+    [Fact]
+    public async Task A_piece_that_does_not_end_makes_its_class_hang()
+    {
+        var turn = await Ask(BacklogKind.Consumers);
+        _clock.Advance(TimeSpan.FromSeconds(2));
+        Assert.Equal((true, false), (_device.IsHanging(BacklogKind.Consumers), _device.IsHanging(BacklogKind.Uploads)));
+
+        turn.Dispose();
+
+        Assert.False(_device.IsHanging(BacklogKind.Consumers));
+    }
+
+    [Fact]
+    public void A_class_whose_backlog_grows_gets_more_than_one_that_drains()
+    {
+        Backlog growing = new(BacklogKind.Uploads) { BusyShare = 1, Urgency = 1 };
+        Backlog draining = new(BacklogKind.Consumers) { BusyShare = 1 };
+
+        var plan = DiskPlan.Of(new(300e6, 9_000), default, [growing, draining], DiskSettings.Default, default);
+
+        Assert.Equal((1_200_000, 600_000), (plan.InFlightBytesOf(growing, true), plan.InFlightBytesOf(draining, true)));
+    }
+
+    [Fact]
+    public void Work_that_falls_due_at_once_and_then_drains_has_not_grown()
+    {
+        var trend = Follow(BacklogKind.Uploads, second => second < 10 ? 0 : 50_000 - (20 * second));
+
+        Assert.Equal((0, 0), (trend.GrowingSeconds, trend.Urgency));
+    }
+
+    [Theory]
+    [InlineData(nameof(BacklogKind.Uploads), 2)]
+    [InlineData(nameof(BacklogKind.Consumers), 1)]
+    public void A_backlog_that_grows_in_steps_keeps_growing(string kind, int urgency)
+    {
+        var trend = Follow(Enum.Parse<BacklogKind>(kind), second => 100 + (10 * second) - (15 * (second / 3)));
+
+        Assert.InRange(trend.GrowingSeconds, 110, 120);
+        Assert.InRange(trend.LastingGrowth, 4.5e6, 5.5e6);
+        Assert.Equal(urgency, trend.Urgency);
+    }
+
+    [Fact]
+    public void A_level_backlog_is_urgent_but_does_not_count_as_growing()
+    {
+        var trend = Follow(BacklogKind.Replicas, second => 1_000 + (second % 7));
+
+        Assert.InRange(trend.GrowingSeconds, 0, 10);
+        Assert.Equal(2, trend.Urgency);
+    }
+
+    /// <summary>Two minutes of a class that always waits for a disk of 100 MB/s.</summary>
+    private static Backlog Follow(BacklogKind kind, Func<int, long> megabytesAt)
+    {
+        var trend = new BacklogTrend(kind);
+        for (var second = 1; second <= 120; second++)
+        {
+            trend.Note(1_000_000 * megabytesAt(second), busySeconds: second, diskBytesPerSecond: 100e6, now: second);
+        }
+
+        return trend.Current;
+    }
+
+    private Task<DiskTurn> Ask(BacklogKind kind, int? sizeInBytes = null) =>
+        _device.TakeTurnAsync(kind, sizeInBytes ?? PieceBytes);
+}

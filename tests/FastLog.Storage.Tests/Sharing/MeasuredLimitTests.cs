@@ -1,0 +1,248 @@
+using FastLog.Platform.Sharing;
+
+namespace FastLog.Storage.Tests.Sharing;
+
+/// <summary>What producers get of modelled devices whose limit is unknown, wrong or changing.</summary>
+public sealed class MeasuredLimitTests
+{
+    private static readonly DiskLimit Usual = new(125e6, 3_000);
+
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(1, 1)]
+    [InlineData(0.5, 0.5)]
+    [InlineData(0.5, 2)]
+    [InlineData(2, 0.5)]
+    [InlineData(2, 2)]
+    [InlineData(1.1, 0.7)]
+    [InlineData(1.5, 0.7)]
+    [InlineData(1, 4)]
+    public void Settings_may_be_missing_or_wrong(double bytesFactor, double requestsFactor)
+    {
+        var directory = On(new(125, 3_000));
+        directory.Configure(new(bytesFactor * Usual.Bytes, requestsFactor * Usual.Requests));
+
+        directory.Run(seconds: 30);
+
+        Assert.InRange(directory.Run(seconds: 30).Megabytes, 85, 125);
+        Assert.InRange(directory.Device.Limit.Bytes, 115e6, 135e6);
+    }
+
+    // The journal alone gives 62 MB/s on each of these.
+    [Theory]
+    [InlineData(30_000, 16_300, 105)]
+    [InlineData(3_000, 16_300, 95)]
+    [InlineData(1_000, 16_300, 61)]
+    [InlineData(500, 16_300, 59)]
+    [InlineData(30_000, 100, 61)]
+    public void A_capped_volume_ends_near_the_best_mix(int requestsPerSecond, int batchBytes, int megabytesMin)
+    {
+        var directory = new ModelDirectory(new(125, requestsPerSecond), TestSeed.Value)
+        {
+            BatchBytes = batchBytes,
+            InFlightBytes = Math.Min(2_600_000, 5_000 * batchBytes),
+        };
+        directory.Run(seconds: 10);
+
+        Assert.InRange(directory.Run(seconds: 60).Megabytes, megabytesMin, 125);
+    }
+
+    [Theory]
+    [InlineData(300_000)]
+    [InlineData(600_000)]
+    [InlineData(1_000_000)]
+    public void Producers_with_little_in_flight_lose_no_rate_to_long_rounds(int inFlightBytes)
+    {
+        var directory = new ModelDirectory(new(125, 3_000), TestSeed.Value) { InFlightBytes = inFlightBytes };
+        directory.Run(seconds: 10);
+
+        Assert.InRange(directory.Run(seconds: 20).Megabytes, 61, 125);
+    }
+
+    // The stalls take 4 % of the time, so 104 MB/s is the most that this volume can give.
+    [Fact]
+    public void A_stall_of_the_machine_does_not_pass_for_a_lower_limit()
+    {
+        var rates = Enumerable.Range(TestSeed.Value, 7).Select(seed =>
+        {
+            var directory = new ModelDirectory(new(125, 30_000), seed) { StallShare = 0.003 };
+            directory.Run(seconds: 10);
+            return directory.Run(seconds: 60).Megabytes;
+        }).Order().ToList();
+
+        Assert.InRange(rates[3], 100, 125);
+    }
+
+    [Fact]
+    public void A_disk_on_which_writes_are_dear_keeps_the_rate_of_the_journal()
+    {
+        // The journal gives about 270 MB/s here, and the segments alone 200.
+        var directory = On(new(800, 10_000) { AddsTimes = true, BurstSeconds = 0 });
+
+        Assert.InRange(directory.Run(seconds: 60).Megabytes, 255, 400);
+    }
+
+    // The journal gives 175 MB/s here, and writing once 150 at most.
+    [Theory]
+    [InlineData(0, 5)]
+    [InlineData(175e6, 605)]
+    [InlineData(270e6, 5)]
+    public void The_lower_rate_of_many_small_syncs_does_not_pass_for_the_cap_of_a_disk(double storedBytes, int seconds)
+    {
+        var directory = On(new(350, 30_000) { SegmentSlowdown = 2 });
+        directory.Device.Assume(new(storedBytes, 0));
+        directory.Run(seconds);
+
+        Assert.InRange(directory.Run(seconds: 30).Megabytes, 165, 180);
+        Assert.InRange(directory.Device.Limit.Bytes, 330e6, 370e6);
+
+        var volume = directory.Volume;
+        (volume.BytesPerSecond, volume.RequestsPerSecond, volume.SegmentSlowdown) = (Usual.Bytes, Usual.Requests, 1);
+        directory.Run(seconds: 15);
+
+        Assert.InRange(directory.Run(seconds: 30).Megabytes, 85, 125);
+    }
+
+    [Fact]
+    public void The_plan_follows_a_volume_that_bursts_and_is_then_throttled()
+    {
+        var directory = On(new(250, 30_000));
+        Assert.InRange(directory.Run(seconds: 60).Megabytes, 200, 250);
+
+        (directory.Volume.BytesPerSecond, directory.Volume.RequestsPerSecond) = (125e6, 1_000);
+        directory.Run(seconds: 3);
+        Assert.InRange(directory.Run(seconds: 60).Megabytes, 60, 125);
+        Assert.InRange(directory.Device.Limit.Bytes, 115e6, 135e6);
+
+        (directory.Volume.BytesPerSecond, directory.Volume.RequestsPerSecond) = (250e6, 30_000);
+        directory.Run(seconds: 10);
+        Assert.InRange(directory.Run(seconds: 30).Megabytes, 200, 250);
+    }
+
+    [Theory]
+    [InlineData(52, 1)]
+    [InlineData(58, 0)]
+    public void Records_are_written_once_before_any_commit_has_queued(int offered, int journalShare)
+    {
+        var directory = On(new(125, 30_000), offered);
+        directory.Configure(new(125e6, 30_000));
+        directory.Run(seconds: 2);
+
+        Assert.Equal(journalShare, directory.Run(seconds: 10).JournalShare, tolerance: 0.5);
+        Assert.Equal(0, directory.Device.CommitLoad.SaturatedSeconds);
+    }
+
+    [Fact]
+    public void A_load_that_fits_only_when_written_once_keeps_that_plan_until_it_falls()
+    {
+        var directory = On(new(125, 30_000), offered: 76);
+        directory.Run(seconds: 10);
+        for (var second = 0; second < 45; second++)
+        {
+            Assert.InRange(directory.Run(seconds: 1).JournalShare, 0, 0.85);
+        }
+
+        directory.OfferedMegabytes = 20;
+        directory.Run(seconds: 2);
+
+        Assert.Equal(1, directory.Run(seconds: 10).JournalShare);
+        Assert.Null(directory.Device.CommitLoad.BytesPerWrite);
+    }
+
+    [Fact]
+    public void The_journal_gets_the_same_load_back_when_the_device_has_become_faster()
+    {
+        var directory = new ModelDirectory(new(20, 1_000, latencyMs: 2)) { LogsCount = 24, OfferedMegabytes = 11 };
+        directory.Run(seconds: 30);
+        Assert.NotNull(directory.Device.CommitLoad.BytesPerWrite);
+
+        directory.Volume.BytesPerSecond = 100e6;
+        directory.Run(seconds: 600);
+
+        Assert.Equal(1, directory.Run(seconds: 10).JournalShare);
+    }
+
+    [Fact]
+    public void Measuring_a_device_again_delays_its_producers_only_for_a_moment()
+    {
+        var directory = new ModelDirectory(new(20, 1_000, latencyMs: 2)) { LogsCount = 24, OfferedMegabytes = 12 };
+        directory.Run(seconds: 30);
+
+        var outcome = directory.Run(seconds: 700);
+
+        Assert.InRange(outcome.JournalShare, 0, 0.5);
+        Assert.InRange(outcome.LatencyMs, 0, 100);
+        Assert.InRange(directory.Device.Limit.Bytes, 18.5e6, 21.5e6);
+    }
+
+    [Fact]
+    public void Commits_that_queue_at_a_rising_rate_show_no_cap()
+    {
+        var directory = On(new(40, 3_000), offered: 50);
+        foreach (var megabytes in (int[])[48, 65, 80, 125])
+        {
+            directory.Volume.BytesPerSecond = megabytes * 1e6;
+            directory.Run(seconds: 0.2);
+        }
+
+        directory.Run(seconds: 10);
+
+        Assert.Equal(1, directory.Run(seconds: 5).JournalShare);
+    }
+
+    [Theory]
+    [InlineData(100, 1)]
+    [InlineData(200_000, 0)]
+    public void A_load_with_nothing_to_save_gets_no_longer_rounds(int batchBytes, int journalShare)
+    {
+        var directory = new ModelDirectory(new(125, 3_000)) { BatchBytes = batchBytes, LogsCount = 500 };
+        directory.Run(seconds: 5);
+
+        Assert.Equal(journalShare, directory.Run(seconds: 30).JournalShare);
+        Assert.Equal(0, directory.Device.Plan.RoundSeconds);
+    }
+
+    [Fact]
+    public void The_load_says_that_the_journal_takes_half_of_a_saturated_device()
+    {
+        var directory = new ModelDirectory(new(125, 3_000)) { BatchBytes = 100, LogsCount = 500 };
+
+        directory.Run(seconds: 60);
+
+        var load = directory.Device.CommitLoad;
+        Assert.InRange(load.SaturatedShare, 0.95, 1);
+        Assert.InRange(load.JournalShare, 0.48, 0.5);
+        Assert.InRange(load.DeviceBytesPerSecond, 120e6, 130e6);
+    }
+
+    [Fact]
+    public void A_device_on_which_commits_queue_only_for_moments_has_no_limit()
+    {
+        var directory = On(new(2_000, 100_000, latencyMs: 0.2), offered: 100);
+        for (var i = 0; i < 10; i++)
+        {
+            directory.Volume.BytesPerSecond = 2e9;
+            directory.Run(seconds: 1);
+            directory.Volume.BytesPerSecond = 50e6;
+            directory.Run(seconds: 0.3);
+        }
+
+        Assert.Equal(default, directory.Device.Limit);
+    }
+
+    [Fact]
+    public void A_step_that_found_its_file_synced_does_not_make_all_others_look_slow()
+    {
+        var latency = new DiskLatency();
+
+        foreach (var seconds in (double[])[0.009, 0.008, 0.008, 0.000_02, 0.008, 0.1, 0.1, 0.1])
+        {
+            latency.NoteStep(began: 0, seconds, isJournal: true, keepsUp: false);
+        }
+
+        Assert.Equal(0.008, latency.Seconds);
+    }
+
+    private static ModelDirectory On(ModelVolume volume, double offered = 1e5) =>
+        new(volume, TestSeed.Value) { OfferedMegabytes = offered };
+}
