@@ -87,6 +87,24 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: fastlog_backlog_growth_bytes_per_second{job="fastlog",instance="a",kind="upload",directory="/data"}
+        values: 0x9 5000000x60
+      - series: fastlog_backlog_growth_bytes_per_second{job="fastlog",instance="a",kind="replica",directory="/data"}
+        values: 0x70
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogBacklogGrowing
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, instance: a, kind: upload, directory: /data }
+            exp_annotations:
+              summary: "The upload backlog in /data of a keeps growing."
+              action: "Run 'fastlog cluster health', which says when it does harm. A journal volume often helps."
+              runbook: faults.md#a-backlog-keeps-growing
+
+  - interval: 1m
+    input_series:
       - series: fastlog_partitions_offline{job="fastlog",instance="a"}
         values: 0x9 2x60
     promql_expr_test:

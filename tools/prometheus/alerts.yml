@@ -65,6 +65,16 @@ groups:
           action: "Run 'fastlog cluster health', which says what it waits for, and since when."
           runbook: faults.md#work-is-stuck
 
+      - alert: FastLogBacklogGrowing
+        expr: fastlog_backlog_growth_bytes_per_second > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The {{ $labels.kind }} backlog in {{ $labels.directory }} of {{ $labels.instance }} keeps growing."
+          action: "Run 'fastlog cluster health', which says when it does harm. A journal volume often helps."
+          runbook: faults.md#a-backlog-keeps-growing
+
       - alert: FastLogOfflinePartitions
         expr: max by (job) (fastlog_partitions_offline) > 0
         for: 1m

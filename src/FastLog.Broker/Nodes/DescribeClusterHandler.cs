@@ -4,6 +4,7 @@ using FastLog.Broker.Schemas;
 using FastLog.Broker.Topics;
 using FastLog.Cluster;
 using FastLog.Cluster.Events;
+using FastLog.Cluster.Health;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -118,7 +119,7 @@ internal sealed class DescribeClusterHandler(IBrokerView view, DescribedNodes en
     {
         var ailments = node.Ailments.Select(ailment => (ailment.NodeId, ailment.Name, ailment.Text))
             .Concat(node.Stalls.Select(stall => (stall.NodeId, stall.Name, stall.Text)))
-            .Concat(node.FindKeyProblems().Concat(node.FindConfigProblems())
+            .Concat(node.FindKeyProblems().Concat(node.FindConfigProblems()).Concat(BacklogCheck.Of(node))
                 .Select(check => (node.NodeId, check.Name, Text: check.Reason)));
         foreach (var one in ailments)
         {

@@ -2,7 +2,7 @@ using FastLog.Metadata.Control;
 
 namespace FastLog.Cluster.Health;
 
-/// <summary>What health checks say of a node that has stepped back, lacks keys, or whose work is stuck.</summary>
+/// <summary>What health checks say of a node that has stepped back, lacks keys, or whose work lags.</summary>
 public static class AilmentCheck
 {
     /// <summary>The check for one ailment.</summary>
@@ -25,7 +25,7 @@ public static class AilmentCheck
             return StoredConfigsCheck.Of(text);
         }
 
-        if (Stall.FindAdvice(name) is { } advice)
+        if ((Stall.FindAdvice(name) ?? BacklogCheck.FindAdvice(name)) is { } advice)
         {
             return HealthCheck.Warning(name, text, advice);
         }

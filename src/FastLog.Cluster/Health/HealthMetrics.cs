@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using FastLog.Platform.Sharing;
 using FastLog.Storage;
 
 namespace FastLog.Cluster.Health;
@@ -32,8 +33,37 @@ internal static class HealthMetrics
             "fastlog.queue.age", () => PerQueue(node), "s",
             "Age of the oldest work in a queue that must move, such as that of a disk; 0 while it is idle.");
         meter.CreateObservableGauge(
+            "fastlog.backlog", () => PerBacklog(node, (_, backlog) => backlog.SizeInBytes), "By",
+            "Records that a class of background work has yet to copy, upload, compact, delete or read on a disk.");
+        meter.CreateObservableGauge(
+            "fastlog.backlog.growth.bytes.per.second",
+            () => PerBacklog(node, (_, backlog) => BacklogCheck.KeepsGrowing(backlog) ? backlog.LastingGrowth : 0),
+            null,
+            "How fast a backlog grows that has kept growing for a minute or more; 0 for any other.");
+        meter.CreateObservableGauge(
+            "fastlog.backlog.time.left",
+            () => PerBacklog(node, (directory, backlog) => BacklogCheck.KeepsGrowing(backlog)
+                ? BacklogCheck.RoomBytesOf(directory, backlog.Kind) / backlog.LastingGrowth
+                : null),
+            "s",
+            "Time until a growing backlog fills its disk, or until retention can overtake late consumers.");
+        meter.CreateObservableGauge(
+            "fastlog.backlog.urgency", () => PerBacklog(node, (_, backlog) => backlog.Urgency), null,
+            "What the disk gives up for a backlog: up to 1 short commits, and from 1 to 2 the producers' rate.");
+        meter.CreateObservableGauge(
             "process.max.fds", () => OpenFilesLimit.OfProcess(), null, "The limit of open file descriptors.");
     }
+
+    private static IEnumerable<Measurement<double>> PerBacklog(
+        ClusterNode node, Func<LogDirectory, Backlog, double?> read) =>
+        from directory in node.LogDirectories
+        from backlog in BacklogCheck.MeasuredIn(directory)
+        let value = read(directory, backlog)
+        where value is not null
+        select new Measurement<double>(
+            value.Value,
+            new KeyValuePair<string, object?>("directory", directory.DirectoryPath),
+            new KeyValuePair<string, object?>("kind", BacklogCheck.LabelOf(backlog.Kind)));
 
     private static IEnumerable<Measurement<double>> PerQueue(ClusterNode node) =>
         node.Queues.All.Select(queue => new Measurement<double>(

@@ -39,6 +39,7 @@ public sealed record HealthReport(
             .. facts.TableProblems,
             .. facts.Ailments.Select(ailment => AilmentCheck.Of(ailment.Name, ailment.Text)),
             .. facts.Stalls.Select(stall => AilmentCheck.Of(stall.Name, stall.Text)),
+            .. facts.Backlogs,
             .. facts.Directories.Select(directory => directory.CheckSpace()).OfType<HealthCheck>(),
             .. facts.Journal?.Check() is { } journal ? [journal] : Array.Empty<HealthCheck>(),
             .. facts.JournalGains.SelectMany(gain => JournalAdvice.Check(gain.Path, gain.Percent)),
@@ -48,7 +49,7 @@ public sealed record HealthReport(
             checks.Max(check => check.Status),
             readiness.All(check => check.Status != HealthStatus.Failed),
             facts.NodeId,
-            checks,
+            [.. BacklogCheck.WithoutDenied(checks)],
             facts.Directories,
             facts.Descriptors);
     }

@@ -62,6 +62,9 @@ public sealed record NodeFacts(
     /// <summary>Its queues that do not move.</summary>
     internal IReadOnlyList<Stall> Stalls { get; init; } = [];
 
+    /// <summary>Its backlogs that keep growing.</summary>
+    internal IReadOnlyList<HealthCheck> Backlogs { get; init; } = [];
+
     /// <summary>The volume of its journals; null when they lie in the log directories.</summary>
     internal JournalHealth? Journal { get; init; }
 
@@ -86,6 +89,7 @@ public sealed record NodeFacts(
             Uploads = UploadFacts.Read(node),
             Journal = JournalHealth.Read(node),
             Stalls = node.Progress.Stalls,
+            Backlogs = [.. BacklogCheck.Of(node)],
             JournalGains =
                 [.. node.AllDirectories.Select(one => (one.DirectoryPath, JournalAdvice.GainPercentOf(one)))],
         };

@@ -25,7 +25,7 @@ internal static class ClusterHealthCommand
         var wait = new Option<uint?>("--wait")
         {
             Description = "Repeat the checks until all pass, for at most this long. Useful for rolling restarts. "
-                + "Warnings about Iceberg tables and stored configs are shown, but count as passed.",
+                + "Warnings about Iceberg tables, stored configs and backlogs are shown, but count as passed.",
             HelpName = "SECONDS",
         };
         var json = ClientCommand.Json();
@@ -127,7 +127,7 @@ internal static class ClusterHealthCommand
         checks.AddRange(CoordinatorHealth.Check(unloaded));
         checks.AddRange(UploadFacts.Check(uploads));
         checks.AddRange(ClusterChecks.NewTopics(brokers.Count, configs ?? []));
-        return CheckReport.Of(checks);
+        return CheckReport.Of([.. BacklogCheck.WithoutDenied(checks)]);
 
         async Task<IReadOnlyDictionary<string, IReadOnlyList<PartitionState>>> ReadPartitionsAsync()
         {
@@ -153,7 +153,8 @@ internal static class ClusterHealthCommand
     // These warnings can last for days, and say nothing about whether the next broker may stop.
     private static bool AllowsRestart(CheckReport report) =>
         report.Checks.All(check => check.Status == HealthStatus.Ok
-            || check.Name is TableChecks.Name or StoredConfigsCheck.Name);
+            || check.Name is TableChecks.Name or StoredConfigsCheck.Name
+            || BacklogCheck.FindAdvice(check.Name) is not null);
 
     // A user who may describe the cluster and not its configs gets all other checks.
     private static async Task<IReadOnlyList<ConfigEntry>> ReadConfigsAsync(
