@@ -21,7 +21,7 @@ internal sealed class BacklogTrend(BacklogKind kind)
 
     private readonly Queue<Mark> _recent = [];
     private Mark _last;
-    private Mark _lowest;
+    private GrowthSpell _spell;
 
     public Backlog Current { get; private set; } = new(kind);
 
@@ -49,15 +49,13 @@ internal sealed class BacklogTrend(BacklogKind kind)
             _recent.Dequeue();
         }
 
-        // A short relief halves the time of growth, so that one good second does not end a warning.
         var growth = mark.GrowthSince(_recent.Peek());
-        var growingSeconds = growth > 0 ? Current.GrowingSeconds + passed : Math.Floor(Current.GrowingSeconds / 2);
-        _lowest = growingSeconds == 0 || _recent.Count == 1 || sizeInBytes <= _lowest.SizeInBytes ? mark : _lowest;
+        _spell = _spell.After(sizeInBytes, now);
         var next = Current with
         {
             SizeInBytes = sizeInBytes,
-            GrowingSeconds = _lowest == mark ? 0 : growingSeconds,
-            LastingGrowth = mark.GrowthSince(_lowest),
+            GrowingSeconds = _spell.Seconds,
+            LastingGrowth = _spell.BytesPerSecond,
             BusyShare = Math.Min(1, (busySeconds - _last.BusySeconds) / passed),
         };
         var wanted = sizeInBytes == 0 || !next.WaitsForDisk || growth <= -BriskShare * diskBytesPerSecond ? 0

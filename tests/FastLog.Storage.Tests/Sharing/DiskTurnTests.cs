@@ -143,6 +143,33 @@ public sealed class DiskTurnTests
         Assert.Equal(2, trend.Urgency);
     }
 
+    [Fact]
+    public void A_throttled_replica_that_hears_of_its_lag_once_in_fifty_seconds_keeps_growing() =>
+        Assert.InRange(Follow(BacklogKind.Replicas, second => 10 + (8 * (second / 50))).GrowingSeconds, 50, 110);
+
+    [Fact]
+    public void One_finished_segment_does_not_end_the_growth_of_throttled_uploads()
+    {
+        var trend = Follow(BacklogKind.Uploads, second => 100 + second - (second > 115 ? 12 : 0));
+
+        Assert.InRange(trend.GrowingSeconds, 110, 120);
+    }
+
+    [Fact]
+    public void Growth_is_over_once_half_of_it_has_drained() =>
+        Assert.Equal(0, Follow(BacklogKind.Uploads, second => second < 110 ? 100 + second : 150).GrowingSeconds);
+
+    [Fact]
+    public void A_backlog_that_swings_at_random_never_grows_for_a_minute()
+    {
+        var (random, spell) = (new Random(1), default(GrowthSpell));
+        for (var second = 1; second <= 100_000; second++)
+        {
+            spell = spell.After(random.NextInt64(20_000_000, 500_000_000), second);
+            Assert.InRange(spell.Seconds, 0, 59);
+        }
+    }
+
     /// <summary>Two minutes of a class that always waits for a disk of 100 MB/s.</summary>
     private static Backlog Follow(BacklogKind kind, Func<int, long> megabytesAt)
     {
