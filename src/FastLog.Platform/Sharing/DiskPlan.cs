@@ -91,6 +91,10 @@ internal readonly record struct DiskPlan
         var spareShare = FullShare - needs.LeastShare(beside: default, LongestRound(settings));
         var rate = limit.Bytes > 0 ? limit.Bytes : load.BestBytes;
         var pieceBytes = Math.Max(PieceBytesMin, rate * Math.Max(PieceSeconds, 2 * load.LatencySeconds));
+        var urgentBytes = Math.Max(pieceBytes, UrgentPieces * PieceSeconds * rate);
+
+        // Small commits on another device wait behind no piece, so pieces may be large enough to leave no gaps.
+        var sharedBytes = load.IsJournalApart ? Math.Sqrt(pieceBytes * urgentBytes) : pieceBytes;
         return new DiskPlan
         {
             WritesOnce = writesOnce,
@@ -103,9 +107,9 @@ internal readonly record struct DiskPlan
             PieceBytes = (int)Math.Min(pieceBytes, PieceBytesMax),
 
             // Producers that need more than half of the disk make the pieces smaller, and so keep their rate.
-            SharedBytes = pieceBytes * Math.Pow(Math.Clamp(2 * spareShare / FullShare, 0, 1), 2)
+            SharedBytes = sharedBytes * Math.Pow(Math.Clamp(2 * spareShare / FullShare, 0, 1), 2)
                 / Math.Max(1, busyCount),
-            UrgentBytes = Math.Max(pieceBytes, UrgentPieces * PieceSeconds * rate),
+            UrgentBytes = urgentBytes,
         };
     }
 
