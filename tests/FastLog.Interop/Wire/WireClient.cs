@@ -62,10 +62,11 @@ internal sealed class WireClient(WireConnection connection) : IAsyncDisposable
     }
 
     /// <summary>Fetches once from an offset without waiting.</summary>
-    public async Task<Fetched> FetchAsync(string topic, int partition, long offset)
+    public async Task<Fetched> FetchAsync(string topic, int partition, long offset, bool waits = false)
     {
+        // A fetch that does not wait may come back empty, when the disk takes long to read its records.
         byte[] body = new WireWriter()
-            .Int32(-1).Int32(0).Int32(0).Int32(FetchBytesMax).Int8(0)
+            .Int32(-1).Int32(waits ? TimeoutMs / 3 : 0).Int32(waits ? 1 : 0).Int32(FetchBytesMax).Int8(0)
             .Int32(1).String(topic).Int32(1).Int32(partition).Int64(offset).Int32(FetchBytesMax)
             .ToArray();
         return ReadFetched(await connection.SendAsync(1, 4, body), topic, partition);
@@ -110,7 +111,7 @@ internal sealed class WireClient(WireConnection connection) : IAsyncDisposable
         var records = new List<WireRecord>();
         while (next < end)
         {
-            Fetched fetched = await FetchAsync(topic, partition, next);
+            Fetched fetched = await FetchAsync(topic, partition, next, waits: true);
             AssertServed(fetched.Error);
             var batch = new List<WireRecord>();
             WireBatch.Decode(fetched.Records, batch);
@@ -136,7 +137,7 @@ internal sealed class WireClient(WireConnection connection) : IAsyncDisposable
         var records = new List<WireRecord>();
         while (next < end)
         {
-            Fetched fetched = await FetchAsync(topic, partition, next);
+            Fetched fetched = await FetchAsync(topic, partition, next, waits: true);
             AssertServed(fetched.Error);
             var batch = new List<WireRecord>();
             long behind = WireBatch.Decode(fetched.Records, batch, isCompacted: true);
