@@ -135,16 +135,24 @@ public sealed class ShareMigrationTests : IAsyncLifetime
 
     private List<(int Type, string Key, bool IsTombstone)> Stored(string topic)
     {
-        var start = _client.FetchOne(topic, _client.EndOffset(topic)).LogStartOffset;
-        var bytes = FetchedRecord.BytesOf(_client.FetchOne(topic, start).Records).AsSpan();
+        var end = _client.EndOffset(topic);
         using var scratch = new PooledBufferWriter();
         List<(int, string, bool)> all = [];
-        for (; !bytes.IsEmpty; bytes = bytes[new RecordBatchView(bytes).Bytes.Length..])
+
+        // A fetch ends with its segment, and the log rolls once the stored records are older than segment.ms.
+        for (var next = _client.FetchOne(topic, end).LogStartOffset; next < end;)
         {
-            foreach (var record in new RecordBatchView(bytes).Records(scratch, 1 << 20))
+            var bytes = FetchedRecord.BytesOf(_client.FetchOne(topic, next).Records).AsSpan();
+            next = bytes.IsEmpty ? end : next;
+            for (; !bytes.IsEmpty; bytes = bytes[new RecordBatchView(bytes).Bytes.Length..])
             {
-                var type = BinaryPrimitives.ReadInt16BigEndian(record.Key);
-                all.Add((type, Convert.ToHexString(record.Key), record.ValueIsNull));
+                var batch = new RecordBatchView(bytes);
+                next = batch.Header.NextOffset;
+                foreach (var record in batch.Records(scratch, 1 << 20))
+                {
+                    var type = BinaryPrimitives.ReadInt16BigEndian(record.Key);
+                    all.Add((type, Convert.ToHexString(record.Key), record.ValueIsNull));
+                }
             }
         }
 
