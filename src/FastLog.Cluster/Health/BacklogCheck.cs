@@ -73,7 +73,8 @@ internal static class BacklogCheck
     {
         var (label, subject, advice) = Kinds[backlog.Kind];
         var time = roomBytes is { } room ? ShowTime(room / backlog.LastingGrowth) : null;
-        var harm = backlog.Kind is BacklogKind.Replicas or BacklogKind.Followers ? "They will not catch up at this rate."
+        var harm = backlog.Kind is BacklogKind.Replicas or BacklogKind.Followers
+            ? "They will not catch up at this rate."
             : time is null ? "The disk will fill up."
             : backlog.Kind == BacklogKind.Consumers ? $"Retention can overtake them in {time} at the earliest."
             : $"At this rate the disk is full in {time}.";

@@ -28,11 +28,13 @@ public sealed class BacklogSweepTests
     {
         var kind = Enum.Parse<BacklogKind>(kindName);
         var (failures, triedCount) = (new List<string>(), 0);
-        foreach (var (shape, share, batchBytes, hasKeys) in from shape in Shapes
-                                                   from share in (double[])[0.2, 0.4, 0.55, 0.7]
-                                                   from batchBytes in (int[])[1_000, 16_300, 130_000]
-                                                   from hasKeys in (bool[])[true, false]
-                                                   select (shape, share, batchBytes, hasKeys))
+        var cases =
+            from shape in Shapes
+            from share in (double[])[0.2, 0.4, 0.55, 0.7]
+            from batchBytes in (int[])[1_000, 16_300, 130_000]
+            from hasKeys in (bool[])[true, false]
+            select (shape, share, batchBytes, hasKeys);
+        foreach (var (shape, share, batchBytes, hasKeys) in cases)
         {
             var volume = shape();
             var offered = share * volume.BytesPerSecond;

@@ -11,11 +11,14 @@ public sealed class ReassignmentFileTests
     [Theory]
     [InlineData("Proposed partition reassignment", "line 1")]
     [InlineData(" ", "is empty")]
-    [InlineData("{'partitions':[\n{},]}", "is not valid JSON in line 2, column 4: The JSON array contains a trailing comma")]
+    [InlineData(
+        "{'partitions':[\n{},]}", "is not valid JSON in line 2, column 4: The JSON array contains a trailing comma")]
     [InlineData("[]", "has a list at $ (expected an object")]
     [InlineData("{'partitions':[{" + First + ",'replica':[1]}]}", "has no \"replicas\" in entry 1")]
-    [InlineData("{'partitions':[{" + First + ",'replicas':'1,2'}]}", "\"1,2\" at $.partitions[0].replicas (expected a list")]
-    [InlineData("{'partitions':[{'topic':'t','partition':-1}]}", "has -1 at $.partitions[0].partition (expected a part")]
+    [InlineData(
+        "{'partitions':[{" + First + ",'replicas':'1,2'}]}", "\"1,2\" at $.partitions[0].replicas (expected a list")]
+    [InlineData(
+        "{'partitions':[{'topic':'t','partition':-1}]}", "has -1 at $.partitions[0].partition (expected a part")]
     [InlineData("{'partitions':[{'topic':'\\ud800'}]}", "valid Unicode")]
     [InlineData("{'version':2}", "version 2")]
     [InlineData("{'topics':[{'topic':'t'}]}", "no partitions")]
