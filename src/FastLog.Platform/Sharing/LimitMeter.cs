@@ -62,12 +62,13 @@ internal sealed class LimitMeter(PlannerScale scale)
     public void Observe(in DiskWindow window, bool isSaturated)
     {
         var rates = _recent[_windowsCount++ % WindowsCount] = window.Rates(scale);
-        Span<DiskLimit> sorted = [.. _recent];
-        sorted.Sort(static (one, other) => one.Bytes.CompareTo(other.Bytes));
-        BestBytes = Math.Max(BestBytes, sorted[0].Bytes);
-        if (Limit.Bytes > 0 && sorted[0].Bytes > Limit.Bytes)
+        var (least, median) = InOrder(_recent[0], _recent[1]);
+        (median, var most) = InOrder(median, _recent[2]);
+        (least, median) = InOrder(least, median);
+        BestBytes = Math.Max(BestBytes, least.Bytes);
+        if (Limit.Bytes > 0 && least.Bytes > Limit.Bytes)
         {
-            SetBytes(sorted[0].Bytes);
+            SetBytes(least.Bytes);
         }
 
         _onceSeconds += window.WroteOnce ? window.Seconds : 0;
@@ -75,10 +76,13 @@ internal sealed class LimitMeter(PlannerScale scale)
         if (++_unjudgedCount >= WindowsCount && _queuedCount is 0 or WindowsCount)
         {
             var requests = Limit.Requests;
-            Judge(window, least: sorted[0], median: sorted[1], most: sorted[2]);
+            Judge(window, least, median, most);
             (_requestsBefore, _unjudgedCount) = (requests, 0);
         }
     }
+
+    private static (DiskLimit Slower, DiskLimit Faster) InOrder(DiskLimit one, DiskLimit other) =>
+        one.Bytes <= other.Bytes ? (one, other) : (other, one);
 
     private void Judge(in DiskWindow last, DiskLimit least, DiskLimit median, DiskLimit most)
     {

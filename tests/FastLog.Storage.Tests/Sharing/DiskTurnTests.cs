@@ -35,6 +35,21 @@ public sealed class DiskTurnTests
         Assert.False(again.IsCompleted);
     }
 
+    // The flusher's threads end the windows, between two commits.
+    [Fact]
+    public void A_new_plan_allocates_nothing()
+    {
+        var allocated = Allocations.OfSteadyState(() =>
+        {
+            _device.CountPlanned(20_000_000);
+            _clock.Advance(TimeSpan.FromSeconds(0.25));
+            _device.Advance(isBusy: true);
+        });
+
+        Assert.InRange(_device.WindowNumber, 100, long.MaxValue);
+        Assert.Equal(0, allocated);
+    }
+
     [Fact]
     public void Small_pieces_share_the_room_of_their_class()
     {
