@@ -13,7 +13,7 @@ internal readonly record struct DiskPlan
     /// <summary>Too many requests cost three times as much rate as too few, so the plan stays below the cap.</summary>
     private const double RequestsShare = 0.92;
 
-    /// <summary>Writing once must leave this share of the device free, or it is not worth longer rounds.</summary>
+    /// <summary>Writing once must save this share of the load's cost, or it is not worth longer rounds.</summary>
     private const double GainMin = 0.05;
 
     /// <summary>Producers that need more of the device than this cannot spare requests for a late reader.</summary>
@@ -139,7 +139,9 @@ internal readonly record struct DiskPlan
     {
         var longest = LongestRound(settings);
         var shortest = Math.Min(RoundRequests / needs.Limit.Requests, longest);
-        var gain = needs.ShareWithJournal - needs.LeastShare(needs.Background, shortest);
+
+        // The commits count as they are. Producers that have all their requests in flight send no more in a long round.
+        var gain = 1 - (needs.LeastShare(needs.Background, roundSeconds: 0) / needs.ShareWithJournal);
         return double.Lerp(gain > GainMin ? shortest : 0, longest, urgency);
     }
 

@@ -90,12 +90,22 @@ internal sealed class LimitMeter(PlannerScale scale)
         var (bytes, requests) = Current;
         var hasChanged = Math.Abs(requests - _requestsBefore) > Tolerance * requests / 2;
         var share = bytes > 0 ? (hasChanged ? median : most).Bytes / bytes : 0;
+
+        // A rate that swings has another cause than a cap, such as new files. But background work fills each pause of
+        // the commits, so beside it the windows differ only by the long steps that end in them.
+        var isSteady = most.Bytes < QuickGrowth * least.Bytes;
+        var isFilled = last.BackgroundBytes > Tolerance * last.MovedBytes;
         if (share >= 1 - Tolerance)
         {
             // The bytes are the tighter cap, so the device may have requests to spare.
             var rises = last.LacksRequests && median.Bytes >= (1 - Tolerance) * bytes;
             _requestsCeiling *= rises && _queuedCount > 0 && requests >= _requestsCeiling ? SlowGrowth : 1;
             SetRequests(rises ? Math.Min(requests * QuickGrowth, _requestsCeiling) : requests);
+        }
+        else if (_queuedCount == 0 && isFilled && last.LacksRequests && requests < _requestsBefore)
+        {
+            // Fewer requests have ended the queue, but the bytes have not come back, so the device has lost them.
+            SetBytes(Math.Min(bytes, most.Bytes));
         }
         else if (_queuedCount == 0)
         {
@@ -108,16 +118,17 @@ internal sealed class LimitMeter(PlannerScale scale)
             _requestsCeiling = Math.Min(most.Requests, requests);
             SetRequests(_requestsCeiling * share);
         }
-        else if (!last.WroteOnce && ShowsCapOnBytes(least, most))
+        else if (!last.WroteOnce && (isSteady || isFilled) && !MeetsSetRequests(most))
         {
-            SetBytes(median.Bytes);
+            // Background work soon shows that a limit is too low, but nothing shows that one is a little too high.
+            SetBytes((isFilled ? least : median).Bytes);
             _onceSeconds = 0;
         }
     }
 
-    // A rate that swings has another cause than a cap, such as new files. Large commits may have met the set requests.
-    private bool ShowsCapOnBytes(DiskLimit least, DiskLimit most) => most.Bytes < QuickGrowth * least.Bytes
-        && (_configured.Requests == 0 || QuickGrowth * most.Requests < _configured.Requests);
+    // Large commits that queue at the configured requests say nothing about the bytes.
+    private bool MeetsSetRequests(DiskLimit rates) =>
+        _configured.Requests > 0 && QuickGrowth * rates.Requests >= _configured.Requests;
 
     private void SetRequests(double requests) => Limit = Limit with { Requests = requests };
 

@@ -169,6 +169,24 @@ public sealed class BacklogSweepTests
         Assert.InRange(outcome.ReadMegabytes, 55, 125);
     }
 
+    [Theory]
+    [InlineData(1.15)]
+    [InlineData(1.4)]
+    [InlineData(2)]
+    public void A_late_consumer_still_gets_its_share_when_the_burst_of_a_volume_is_over(double factor)
+    {
+        var directory = Usual(BacklogKind.Consumers, offered: 50);
+        directory.Configure(default);
+        directory.Device.Assume(new DiskLimit(125e6, 3_000) * factor);
+        directory.Run(seconds: 10);
+
+        var outcome = directory.Run(seconds: 30);
+
+        Assert.InRange(outcome.Megabytes, 49.5, 50.5);
+        Assert.InRange(outcome.ReadMegabytes, 45, 125);
+        Assert.InRange(outcome.LatencyMs, 0, 100);
+    }
+
     [Fact]
     public void Large_batches_beside_a_slow_reader_teach_no_lower_limit()
     {

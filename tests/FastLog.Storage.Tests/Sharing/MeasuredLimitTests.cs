@@ -190,6 +190,33 @@ public sealed class MeasuredLimitTests
         Assert.Equal(1, directory.Run(seconds: 5).JournalShare);
     }
 
+    // Without a limit the journal would take all commits until it is full, and producers would then stall for seconds.
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(55, 108)]
+    public void Windows_that_swing_show_a_cap_only_beside_background_work(int readMegabytes, int limitMegabytes)
+    {
+        var meter = new LimitMeter(PlannerScale.Real);
+
+        foreach (var megabytes in (long[])[137, 108, 134])
+        {
+            var (moved, read) = (megabytes * 1_000_000, readMegabytes * 1_000_000);
+            meter.Observe(new() { Seconds = 1, MovedBytes = moved, BackgroundBytes = read }, isSaturated: true);
+        }
+
+        Assert.Equal(limitMegabytes * 1e6, meter.Limit.Bytes);
+    }
+
+    [Fact]
+    public void A_burst_of_records_gets_no_long_rounds_on_a_disk_without_requests_to_spare()
+    {
+        var load = new DiskLoad { SmallBytes = 275e6, SmallCommits = 16_000, SmallLogsCount = 96 };
+
+        var plan = DiskPlan.Of(new(370e6, 3_275), load, [], DiskSettings.Default, before: default);
+
+        Assert.Equal(0, plan.RoundSeconds);
+    }
+
     [Theory]
     [InlineData(100, 1)]
     [InlineData(200_000, 0)]
