@@ -38,6 +38,7 @@ internal sealed class DiskDevice
     private double _advancedAt;
     private double _quietAt;
     private bool _isBusy;
+    private bool _hadQueued;
 
     /// <param name="time">The clock.</param>
     /// <param name="settings">The bounds of the plan; null for the defaults.</param>
@@ -255,7 +256,11 @@ internal sealed class DiskDevice
     private void EndWindow()
     {
         var scale = _settings.Scale;
-        var isSaturated = _window.IsSaturated(scale);
+
+        // Long rounds hold producers back and so can hide a queue. Among them, one calm window does not end it.
+        var hasQueued = _window.IsSaturated(scale);
+        var isSaturated = hasQueued || (_hadQueued && _window.WroteOnce);
+        _hadQueued = hasQueued;
         var lacksCores = isSaturated && _cores?.WereFull() == true;
         _meter.Observe(_window, isSaturated && !lacksCores);
         var load = _window.Load(scale) with

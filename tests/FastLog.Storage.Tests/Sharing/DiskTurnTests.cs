@@ -51,6 +51,33 @@ public sealed class DiskTurnTests
     }
 
     [Fact]
+    public void Writing_once_that_loses_bytes_is_noticed_although_every_other_window_is_calm()
+    {
+        var round = new RoundSplit(DiskPlan.Of(
+            _device.Limit, new() { SmallBytes = 60e6 }, [], DiskSettings.Default, before: default), PlannerScale.Real);
+        for (var i = 0; i < 100; i++)
+        {
+            round.Add(16_000, mayUseJournal: true, isCached: false);
+        }
+
+        Assert.True(round.TryMove(16_000, isCached: false));
+        _device.NoteStep(_device.Now, isJournal: true);
+        _device.NoteStep(_device.Now, isJournal: true);
+
+        for (var window = 0; window < 6; window++)
+        {
+            var began = _device.Now;
+            _clock.Advance(TimeSpan.FromSeconds(0.25));
+            _device.NoteRound(round, newLogsCount: 100, isJournalApart: false);
+            _device.CountPlanned(15_000_000);
+            _device.NoteStep(began, isJournal: true, keepsUp: window % 2 == 1);
+            _device.Advance(isBusy: true);
+        }
+
+        Assert.InRange(_device.Limit.Requests, 1, 2_000);
+    }
+
+    [Fact]
     public void Small_pieces_share_the_room_of_their_class()
     {
         var turns = Enumerable.Range(0, 5).Select(_ => Ask(BacklogKind.Consumers, PieceBytes / 4)).ToList();
