@@ -261,7 +261,7 @@ internal sealed class DiskDevice
         var hasQueued = _window.IsSaturated(scale);
         var isSaturated = hasQueued || (_hadQueued && _window.WroteOnce);
         _hadQueued = hasQueued;
-        var lacksCores = isSaturated && _cores?.WereFull() == true;
+        var lacksCores = _window.LacksCores = isSaturated && _cores?.WereFull() == true;
         _meter.Observe(_window, isSaturated && !lacksCores);
         var load = _window.Load(scale) with
         {
@@ -277,12 +277,12 @@ internal sealed class DiskDevice
         var weight = Math.Min(1, _window.Seconds / AdviceSeconds);
         _commitLoad = new CommitLoad(
             double.Lerp(_commitLoad.BusyShare, _window.BusySeconds / _window.Seconds, weight),
-            double.Lerp(_commitLoad.SaturatedShare, isSaturated ? 1 : 0, weight),
+            double.Lerp(_commitLoad.SaturatedShare, hasQueued ? 1 : 0, weight),
             double.Lerp(_commitLoad.JournalShare, _window.JournalShare, weight),
             _window.WroteOnce ? _plan.ForCommits.Bytes / _plan.ForCommits.Requests : null,
             _meter.Limit.Bytes)
         {
-            SaturatedSeconds = _commitLoad.SaturatedSeconds + (isSaturated ? _window.Seconds : 0),
+            SaturatedSeconds = _commitLoad.SaturatedSeconds + (hasQueued ? _window.Seconds : 0),
         };
         (_window, WindowNumber) = (default, WindowNumber + 1);
     }

@@ -13,7 +13,7 @@ internal readonly record struct DiskPlan
     /// <summary>Too many requests cost three times as much rate as too few, so the plan stays below the cap.</summary>
     private const double RequestsShare = 0.92;
 
-    /// <summary>Writing once must save this share of the load's cost, or it is not worth longer rounds.</summary>
+    /// <summary>Writing once must save this share of the load's cost, or it is not worth its latency.</summary>
     private const double GainMin = 0.05;
 
     /// <summary>Producers that need more of the device than this cannot spare requests for a late reader.</summary>
@@ -36,6 +36,10 @@ internal readonly record struct DiskPlan
 
     /// <summary>Whether small commits go to their segments as far as the device has requests for that.</summary>
     public bool WritesOnce { get; private init; }
+
+    /// <summary>Whether those requests save enough. A few commits in their segments only delay their producers.
+    /// </summary>
+    public bool MovesCommits { get; private init; }
 
     /// <summary>The length of a round of commits, which a <see cref="RoundPace"/> keeps; 0 for none.</summary>
     public double RoundSeconds { get; private init; }
@@ -100,6 +104,7 @@ internal readonly record struct DiskPlan
             WritesOnce = writesOnce,
             RoundSeconds = roundSeconds,
             ForCommits = needs.LeftByBackground,
+            MovesCommits = writesOnce && (needs.Gain > GainMin || urgency > 0),
             CachedFrom = roundSeconds > 0 || spareShare < 0 || (writesOnce && load.IsSaturated)
                 ? ChooseCached(needs, backlogs, settings, roundSeconds)
                 : isRateHigh ? Readers.Expected : Readers.None,
@@ -139,10 +144,7 @@ internal readonly record struct DiskPlan
     {
         var longest = LongestRound(settings);
         var shortest = Math.Min(RoundRequests / needs.Limit.Requests, longest);
-
-        // The commits count as they are. Producers that have all their requests in flight send no more in a long round.
-        var gain = 1 - (needs.LeastShare(needs.Background, roundSeconds: 0) / needs.ShareWithJournal);
-        return double.Lerp(gain > GainMin ? shortest : 0, longest, urgency);
+        return double.Lerp(needs.Gain > GainMin ? shortest : 0, longest, urgency);
     }
 
     /// <summary>
@@ -175,7 +177,12 @@ internal readonly record struct DiskPlan
         /// <summary>The producers' cost if all small commits take the journal.</summary>
         public DiskCost WithJournal => Load.Fixed + Journaled;
 
-        public double ShareWithJournal => (Large + Journaled + Background).ShareOf(Limit);
+        /// <summary>
+        /// The share of the cost that writing once saves. The commits count as they are, because producers that have
+        /// all their requests in flight send no more in a long round.
+        /// </summary>
+        public double Gain =>
+            1 - (LeastShare(Background, roundSeconds: 0) / (Large + Journaled + Background).ShareOf(Limit));
 
         private DiskCost Journaled => Load.IsJournalApart
             ? DiskCost.OfStream(Load.SmallBytes, Scale)

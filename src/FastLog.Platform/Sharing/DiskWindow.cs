@@ -30,6 +30,9 @@ internal struct DiskWindow
     /// <summary>How many different logs had small commits.</summary>
     public int SmallLogsCount;
 
+    /// <inheritdoc cref="DiskLoad.LacksCores"/>
+    public bool LacksCores;
+
     private DiskCost _cost;
     private DiskCost _fixed;
     private long _recordBytes;

@@ -94,7 +94,7 @@ internal sealed class LimitMeter(PlannerScale scale)
         // A rate that swings has another cause than a cap, such as new files. But background work fills each pause of
         // the commits, so beside it the windows differ only by the long steps that end in them.
         var isSteady = most.Bytes < QuickGrowth * least.Bytes;
-        var isFilled = last.BackgroundBytes > Tolerance * last.MovedBytes;
+        var isFilled = last.BackgroundBytes > Tolerance * last.MovedBytes && !last.LacksCores;
         if (share >= 1 - Tolerance)
         {
             // The bytes are the tighter cap, so the device may have requests to spare.
@@ -102,7 +102,7 @@ internal sealed class LimitMeter(PlannerScale scale)
             _requestsCeiling *= rises && _queuedCount > 0 && requests >= _requestsCeiling ? SlowGrowth : 1;
             SetRequests(rises ? Math.Min(requests * QuickGrowth, _requestsCeiling) : requests);
         }
-        else if (_queuedCount == 0 && isFilled && last.LacksRequests && requests < _requestsBefore)
+        else if (_queuedCount == 0 && bytes > 0 && isFilled && last.LacksRequests && requests < _requestsBefore)
         {
             // Fewer requests have ended the queue, but the bytes have not come back, so the device has lost them.
             SetBytes(Math.Min(bytes, most.Bytes));
@@ -121,7 +121,7 @@ internal sealed class LimitMeter(PlannerScale scale)
         else if (!last.WroteOnce && (isSteady || isFilled) && !MeetsSetRequests(most))
         {
             // Background work soon shows that a limit is too low, but nothing shows that one is a little too high.
-            SetBytes((isFilled ? least : median).Bytes);
+            SetBytes(isFilled ? Math.Max(least.Bytes, median.Bytes / QuickGrowth) : median.Bytes);
             _onceSeconds = 0;
         }
     }
@@ -137,10 +137,12 @@ internal sealed class LimitMeter(PlannerScale scale)
         var guess = new DiskLimit(bytes, Requests: 0).WithGuess();
         if (Limit.Bytes > 0 && Math.Abs(bytes - Limit.Bytes) > Tolerance * Limit.Bytes)
         {
-            _requestsCeiling = double.PositiveInfinity;
-
             // On what seems another device, the requests are found from below. Too many would hide its bytes.
-            Limit = bytes > QuickGrowth * Limit.Bytes ? guess : Limit;
+            var isOtherDevice = bytes > QuickGrowth * Limit.Bytes;
+
+            // Bytes that were too high may have got the requests blamed. A few more bytes do not clear them.
+            _requestsCeiling = isOtherDevice || bytes < Limit.Bytes ? double.PositiveInfinity : _requestsCeiling;
+            Limit = isOtherDevice ? guess : Limit;
         }
 
         // Fewer requests than a stream takes mean nothing, and would take long to rise again.

@@ -10,6 +10,7 @@ namespace FastLog.Platform.Sharing;
 internal struct RoundSplit(in DiskPlan plan, PlannerScale scale)
 {
     private readonly DiskLimit? _limit = plan.WritesOnce ? plan.ForCommits : null;
+    private readonly bool _movesCommits = plan.MovesCommits;
 
     /// <summary>What the round costs in the end, when the journal's bytes have reached their segments too.</summary>
     public DiskCost Cost { get; private set; } = DiskCost.OfRound(scale);
@@ -59,7 +60,7 @@ internal struct RoundSplit(in DiskPlan plan, PlannerScale scale)
 
         var cost = Cost - DiskCost.ThroughJournal(sizeInBytes, scale)
             + DiskCost.ToSegment(sizeInBytes, scale, isCached);
-        if (cost.ShareOf(limit) >= Cost.ShareOf(limit))
+        if (!_movesCommits || cost.ShareOf(limit) >= Cost.ShareOf(limit))
         {
             LacksRequests = true;
             return false;

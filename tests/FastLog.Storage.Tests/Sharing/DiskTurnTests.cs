@@ -53,8 +53,9 @@ public sealed class DiskTurnTests
     [Fact]
     public void Writing_once_that_loses_bytes_is_noticed_although_every_other_window_is_calm()
     {
-        var round = new RoundSplit(DiskPlan.Of(
-            _device.Limit, new() { SmallBytes = 60e6 }, [], DiskSettings.Default, before: default), PlannerScale.Real);
+        var load = new DiskLoad { SmallBytes = 60e6, SmallCommits = 3_750 };
+        var plan = DiskPlan.Of(_device.Limit, load, [], DiskSettings.Default, before: default);
+        var round = new RoundSplit(plan, PlannerScale.Real);
         for (var i = 0; i < 100; i++)
         {
             round.Add(16_000, mayUseJournal: true, isCached: false);

@@ -192,19 +192,21 @@ public sealed class MeasuredLimitTests
 
     // Without a limit the journal would take all commits until it is full, and producers would then stall for seconds.
     [Theory]
-    [InlineData(0, 0)]
-    [InlineData(55, 108)]
-    public void Windows_that_swing_show_a_cap_only_beside_background_work(int readMegabytes, int limitMegabytes)
+    [InlineData(0, 112, 0)]
+    [InlineData(55, 112, 112)]
+    [InlineData(15, 20, 110)]
+    public void Windows_that_swing_show_a_cap_only_beside_background_work(
+        int readMegabytes, int leastMegabytes, int limitMegabytes)
     {
         var meter = new LimitMeter(PlannerScale.Real);
 
-        foreach (var megabytes in (long[])[137, 108, 134])
+        foreach (var megabytes in (long[])[137, leastMegabytes, 132])
         {
             var (moved, read) = (megabytes * 1_000_000, readMegabytes * 1_000_000);
             meter.Observe(new() { Seconds = 1, MovedBytes = moved, BackgroundBytes = read }, isSaturated: true);
         }
 
-        Assert.Equal(limitMegabytes * 1e6, meter.Limit.Bytes);
+        Assert.Equal(limitMegabytes * 1e6, meter.Limit.Bytes, tolerance: 1);
     }
 
     [Fact]
@@ -214,7 +216,7 @@ public sealed class MeasuredLimitTests
 
         var plan = DiskPlan.Of(new(370e6, 3_275), load, [], DiskSettings.Default, before: default);
 
-        Assert.Equal(0, plan.RoundSeconds);
+        Assert.Equal((0, false), (plan.RoundSeconds, plan.MovesCommits));
     }
 
     [Theory]
