@@ -1,5 +1,7 @@
 using Amazon;
 using Amazon.Runtime;
+using Amazon.Runtime.Credentials;
+using Amazon.Runtime.Signing;
 using Amazon.S3;
 using Amazon.S3.Model;
 using FastLog.Configs;
@@ -13,6 +15,9 @@ internal sealed class S3Connection(string bucket, S3Config config) : IDisposable
 {
     // What servers other than Amazon's expect in a signature unless they were given a region.
     private const string RegionOfEndpoints = "us-east-1";
+
+    // Ends the name of the bucket that S3 Tables gives a table. Such a bucket takes no presigned URL.
+    private const string TableBucketEnding = "--table-s3";
 
     private static readonly TimeSpan SignatureLifetime = TimeSpan.FromMinutes(15);
 
@@ -74,6 +79,11 @@ internal sealed class S3Connection(string bucket, S3Config config) : IDisposable
 
         var url = await Sdk.GetPreSignedURLAsync(signed).WaitAsync(cancellation).ConfigureAwait(false);
         request.RequestUri = new Uri(url);
+        if (bucket.EndsWith(TableBucketEnding, StringComparison.Ordinal))
+        {
+            await SignInHeadersAsync(request, signed.Headers, cancellation).ConfigureAwait(false);
+        }
+
         var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation)
             .ConfigureAwait(false);
         if (response.IsSuccessStatusCode)
@@ -91,6 +101,37 @@ internal sealed class S3Connection(string bucket, S3Config config) : IDisposable
     {
         _http.Dispose();
         _sdk?.Dispose();
+    }
+
+    /// <summary>Keeps of a presigned URL only the address, which the SDK has chosen by its own rules.</summary>
+    private async Task SignInHeadersAsync(
+        HttpRequestMessage request, HeadersCollection covered, CancellationToken cancellation)
+    {
+        request.RequestUri = new Uri(request.RequestUri!.GetLeftPart(UriPartial.Path));
+        var unsigned = new AWSSigningRequest { HttpMethod = request.Method, RequestUri = request.RequestUri };
+        foreach (var name in covered.Keys)
+        {
+            unsigned.Headers[name] = covered[name];
+        }
+
+        // As in a presigned URL. The checksum protects the body.
+        unsigned.Headers["x-amz-content-sha256"] = "UNSIGNED-PAYLOAD";
+        var parameters = new AWSSigV4Parameters
+        {
+            Service = "s3",
+            Region = Sdk.Config.AuthenticationRegion is { } region
+                ? RegionEndpoint.GetBySystemName(region)
+                : Sdk.Config.RegionEndpoint ?? RegionEndpoint.GetBySystemName(RegionOfEndpoints),
+            Credentials = config.AccessKey is var (id, secret)
+                ? new BasicAWSCredentials(id.Value, secret.Value)
+                : await DefaultAWSCredentialsIdentityResolver.GetCredentialsAsync().WaitAsync(cancellation)
+                    .ConfigureAwait(false),
+        };
+        var signed = await AWSSigV4Signer.SignAsync(unsigned, parameters, cancellation).ConfigureAwait(false);
+        foreach (var (name, value) in signed.Headers)
+        {
+            request.Headers.TryAddWithoutValidation(name, value);
+        }
     }
 
     private AmazonS3Config SdkConfig()

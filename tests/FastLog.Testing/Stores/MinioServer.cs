@@ -6,10 +6,11 @@ using FastLog.Testing.Programs;
 
 namespace FastLog.Testing.Stores;
 
-/// <summary>A real S3 server on loopback, with one empty bucket and made-up credentials.</summary>
+/// <summary>A real S3 server on loopback, with empty buckets and made-up credentials.</summary>
 public sealed class MinioServer : IAsyncDisposable
 {
     public const string Bucket = "history";
+    public const string TableBucket = "made-up--table-s3";
     public const string KeyId = "made-up-key-id";
     public const string Secret = "made-up-secret-of-the-tests";
     public const string KmsKeyId = "made-up-kms-key";
@@ -31,6 +32,7 @@ public sealed class MinioServer : IAsyncDisposable
         _portHolder.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         Port = ((IPEndPoint)_portHolder.LocalEndPoint!).Port;
         Directory.CreateDirectory(Path.Combine(_data.Path, "drive", Bucket));
+        Directory.CreateDirectory(Path.Combine(_data.Path, "drive", TableBucket));
         string[] arguments =
             ["server", "--quiet", "--certs-dir", "certs", "--address", $"127.0.0.1:{Port}", "drive"];
         _process = Process.Start(new ProcessStartInfo(Program, arguments)

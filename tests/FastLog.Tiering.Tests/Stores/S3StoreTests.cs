@@ -36,6 +36,21 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_bucket_of_S3_Tables_gets_its_signatures_in_headers()
+    {
+        const string Key = "data/a b=é.parquet";
+        using var store = Open([$"fastlog.remote.storage.url=s3://{MinioServer.TableBucket}", .. _settings[1..]]);
+        var part = new byte[2];
+
+        await store.PutAsync(Key, new byte[] { 1, 2, 3 }, None);
+        await store.ReadAsync(Key, 1, part, None);
+
+        Assert.Equal([2, 3], part);
+        Assert.Equal([1, 2, 3], await store.GetAsync(Key, None));
+        Assert.Equal([false, false, false], _proxy.Requests.Select(line => line.Contains('?')));
+    }
+
+    [Fact]
     public async Task A_throttled_request_fails_and_is_not_sent_again()
     {
         _proxy.Fault = _ => StoreFault.SlowDown;
