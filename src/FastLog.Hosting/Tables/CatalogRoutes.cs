@@ -3,7 +3,7 @@ using FastLog.Broker.Authorization;
 using FastLog.Client;
 using FastLog.Iceberg.Catalogs;
 using FastLog.Iceberg.Format;
-using FastLog.Iceberg.Writing;
+using FastLog.Iceberg.Rows;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Hosting.Tables;

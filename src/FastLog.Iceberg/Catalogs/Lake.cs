@@ -11,6 +11,8 @@ internal sealed class Lake(ICatalog catalog, ITableFiles files) : IDisposable
 
     public ITableFiles Files => files;
 
+    public CatalogLimits Limits { get; init; } = new();
+
     /// <summary>The catalog if FastLog serves it and maintains its tables; null for the user's.</summary>
     public OwnCatalog? Own => catalog as OwnCatalog;
 
@@ -18,18 +20,24 @@ internal sealed class Lake(ICatalog catalog, ITableFiles files) : IDisposable
     /// <exception cref="ConfigException">Neither a catalog nor a warehouse is set.</exception>
     public static Lake Open(IcebergConfig config, TableLedger ledger, TimeProvider time)
     {
-        var folder = config.WarehouseUrl is { } url ? $"{FileLocation.Of(url)}/{config.Namespace}" : null;
+        var folder = FolderAt(config.Azure.Endpoint);
         var files = new StoreFiles(config, time);
         if (config.Catalog is { } rest)
         {
             var connection = new RestConnection(rest, config.S3, time, transport: null);
-            return new Lake(new RestCatalog(connection, rest.Warehouse, config.Namespace, folder), files);
+            return new Lake(new RestCatalog(connection, rest.Warehouse, config.Namespace, folder), files)
+            {
+                Limits = CatalogLimits.Of(rest),
+            };
         }
 
         return folder is null
             ? throw new ConfigException(
                 $"tables have no place (expected {IcebergConfig.WarehouseKey} or {RestCatalogConfig.UrlKey})")
-            : new Lake(new OwnCatalog(ledger, files, folder, time), files);
+            : new Lake(new OwnCatalog(ledger, files, folder, time) { FormerFolder = FolderAt(null) }, files);
+
+        string? FolderAt(Uri? azureEndpoint) =>
+            config.WarehouseUrl is { } url ? $"{FileLocation.Of(url, azureEndpoint)}/{config.Namespace}" : null;
     }
 
     public void Dispose()

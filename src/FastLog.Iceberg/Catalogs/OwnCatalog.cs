@@ -24,6 +24,22 @@ internal sealed class OwnCatalog(TableLedger ledger, ITableFiles files, string f
     // The version of each table that was read or written last.
     private readonly ConcurrentDictionary<string, StoredTable> _cached = new();
 
+    /// <summary>How earlier releases spelled the folder. Their tables keep that location.</summary>
+    public string? FormerFolder { get; init; }
+
+    /// <summary>Whether this catalog could have given a table this folder.</summary>
+    public bool IsFolderOf(string name, string location) =>
+        name.All(TableDefinition.IsNameCharacter) && location.Length > FolderIdLength
+        && location[..^FolderIdLength] == $"{FolderAround(location)}/{name}-"
+        && location[^FolderIdLength..].All(char.IsAsciiHexDigitLower);
+
+    /// <summary>The keys with which all who serve this catalog seal their access tokens.</summary>
+    public async Task<IEnumerable<byte[]>> ReadTokenKeysAsync(CancellationToken cancellation) =>
+        (await ReadLedgerAsync(cancellation)).TokenKeys.Values;
+
+    public Task AddTokenKeyAsync(byte[] key, CancellationToken cancellation) =>
+        ledger.AddTokenKeyAsync(key, cancellation);
+
     public async Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellation) =>
         [.. (await ReadLedgerAsync(cancellation)).StoredTables];
 
@@ -45,7 +61,8 @@ internal sealed class OwnCatalog(TableLedger ledger, ITableFiles files, string f
         try
         {
             var uuid = Guid.NewGuid();
-            var first = table.ToMetadata(uuid, LocationOf(name, uuid), time.GetUtcNow().ToUnixTimeMilliseconds());
+            var location = LocationOf(folder, name, uuid);
+            var first = table.ToMetadata(uuid, location, time.GetUtcNow().ToUnixTimeMilliseconds());
             return await PublishAsync(name, first, previous: null, cancellation);
         }
         catch (CatalogException e) when (e is CommitConflictException or CommitUnknownException)
@@ -81,7 +98,11 @@ internal sealed class OwnCatalog(TableLedger ledger, ITableFiles files, string f
         }
     }
 
-    private string LocationOf(string name, Guid uuid) => $"{folder}/{name}-{uuid.ToString("N")[..FolderIdLength]}";
+    private static string LocationOf(string parent, string name, Guid uuid) =>
+        $"{parent}/{name}-{uuid.ToString("N")[..FolderIdLength]}";
+
+    private string FolderAround(string location) =>
+        FormerFolder is { } former && FileLocation.IsInside(location, former) ? former : folder;
 
     private async Task<LedgerState> ReadLedgerAsync(CancellationToken cancellation)
     {
@@ -109,8 +130,9 @@ internal sealed class OwnCatalog(TableLedger ledger, ITableFiles files, string f
             throw new CatalogException($"Table {name} was written by a later release of FastLog. Upgrade this one.");
         }
 
-        if (!FileLocation.IsInside(location, folder)
-            || !location.StartsWith($"{folder}/{name}-", StringComparison.Ordinal)
+        var parent = FolderAround(location);
+        if (!FileLocation.IsInside(location, parent)
+            || !location.StartsWith($"{parent}/{name}-", StringComparison.Ordinal)
             || !location.EndsWith(".metadata.json", StringComparison.Ordinal))
         {
             throw new CatalogException(
@@ -120,7 +142,7 @@ internal sealed class OwnCatalog(TableLedger ledger, ITableFiles files, string f
 
         var json = await files.ReadAsync(location, cancellation);
         var table = Parse(location, json);
-        if (table.Location != LocationOf(name, table.Uuid) || !FileLocation.IsInside(location, table.Location))
+        if (table.Location != LocationOf(parent, name, table.Uuid) || !FileLocation.IsInside(location, table.Location))
         {
             throw new CatalogException($"{location} describes a table in another folder.");
         }
@@ -139,6 +161,7 @@ internal sealed class OwnCatalog(TableLedger ledger, ITableFiles files, string f
         var proposal = new TablePointer(name, version, Guid.NewGuid(), location)
         {
             Parent = previous?.Nonce ?? Guid.Empty,
+            Layout = TableLayout.Of(table, topic: ""),
         };
         switch (await SwapAsync(proposal, cancellation))
         {

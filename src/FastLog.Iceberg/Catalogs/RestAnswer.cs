@@ -33,6 +33,8 @@ internal sealed record RestAnswer(HttpStatusCode? Status, JsonObject? Body, stri
         Status is HttpStatusCode.BadRequest or HttpStatusCode.UnprocessableEntity && Body is not null
         && !PassingErrors.Any(word => ErrorTypes.Contains(word, StringComparison.OrdinalIgnoreCase));
 
+    public int SizeBytes { get; private init; }
+
     private string? AwsErrorType { get; init; }
 
     private string ErrorTypes => $"{Text("error", "type")} {Text("__type")} {AwsErrorType}";
@@ -44,10 +46,12 @@ internal sealed record RestAnswer(HttpStatusCode? Status, JsonObject? Body, stri
         try
         {
             using var response = await http.SendAsync(request, cancellation);
-            var body = Parse(await response.Content.ReadAsByteArrayAsync(cancellation));
+            var bytes = await response.Content.ReadAsByteArrayAsync(cancellation);
+            var body = Parse(bytes);
             var message = MessageOf(body, request.Headers.Authorization?.Parameter);
             return new(response.StatusCode, body, $"{server} answered {(int)response.StatusCode}{message}")
             {
+                SizeBytes = bytes.Length,
                 AwsErrorType = response.Headers.TryGetValues("x-amzn-ErrorType", out var types)
                     ? types.First().Split(':')[0]
                     : null,

@@ -69,7 +69,11 @@ internal sealed class RestCatalog(RestConnection connection, string? warehouse, 
         try
         {
             var json = answer.Body?["metadata"] ?? throw new InvalidDataException("The answer has no metadata.");
-            return TableMetadata.FromJson(json) with { MetadataLocation = answer.Text("metadata-location") };
+            return TableMetadata.FromJson(json) with
+            {
+                MetadataLocation = answer.Text("metadata-location"),
+                SizeBytes = answer.SizeBytes,
+            };
         }
         catch (InvalidDataException e)
         {

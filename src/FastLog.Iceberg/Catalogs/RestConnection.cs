@@ -9,8 +9,9 @@ namespace FastLog.Iceberg.Catalogs;
 /// <summary>Sends requests to a REST catalog: logs in, and repeats those that are safe to repeat.</summary>
 internal sealed class RestConnection : IDisposable
 {
+    public const int AnswerBytesMax = 64 << 20;
+
     private const string JsonType = "application/json";
-    private const int AnswerBytesMax = 64 << 20;
     private const int AttemptsMax = 4;
     private const int FirstPauseMs = 250;
 

@@ -34,6 +34,11 @@ internal sealed class PrimitiveWriter : ColumnWriter
     /// <summary>Writes an int, or a date in days.</summary>
     public void WriteInt(int value)
     {
+        if (Type.Kind == PrimitiveKind.Date && !CalendarRange.HasDay(value))
+        {
+            throw TooFar(value, "days");
+        }
+
         if (Type.Kind == PrimitiveKind.Long)
         {
             WriteLong(value);
@@ -45,7 +50,15 @@ internal sealed class PrimitiveWriter : ColumnWriter
     }
 
     /// <summary>Writes a long, or a time or timestamp in microseconds.</summary>
-    public void WriteLong(long value) => Write(PhysicalType.Int64, value);
+    public void WriteLong(long value)
+    {
+        if (Type.Kind is PrimitiveKind.Timestamp or PrimitiveKind.TimestampTz && !CalendarRange.HasMicros(value))
+        {
+            throw TooFar(value, "microseconds");
+        }
+
+        Write(PhysicalType.Int64, value);
+    }
 
     public void WriteFloat(float value)
     {
@@ -107,6 +120,9 @@ internal sealed class PrimitiveWriter : ColumnWriter
     }
 
     protected override void AddNull(int definition, int repetition) => Add(definition, repetition, []);
+
+    private InvalidDataException TooFar(long count, string unit) =>
+        Misfit($"takes only {CalendarRange.Name}, not {count} {unit} since 1970");
 
     private InvalidDataException TooLarge() =>
         Misfit($"makes the row's lists and maps larger than {RowBuffer.RepeatedBytesMax >> 20} MiB");

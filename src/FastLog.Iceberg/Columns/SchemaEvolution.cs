@@ -5,170 +5,146 @@ namespace FastLog.Iceberg.Columns;
 /// <summary>Decides how a table's schema changes to take the records of another schema.</summary>
 /// <remarks>
 /// Old and new records arrive mixed, so no change is ever undone: columns are added, widened, and renamed to names that
-/// they never had.
+/// they never had. A field whose type its column cannot take gets a variant beside it, so that a schema fits whichever
+/// came before it.
 /// </remarks>
 internal sealed class SchemaEvolution
 {
     /// <summary>Limits the leaves that all schemas of a topic add up to.</summary>
     public const int LeavesMax = 2000;
 
-    // A field is a column when they share one of these keys. The strongest evidence comes first.
-    private static readonly Func<Field, IEnumerable<string>>[] Identities =
-    [
-        field => ColumnAliases.Numbers(field).Select(number => $"{number} {field.Name}"),
-        ColumnAliases.Numbers,
-        field => [field.Name],
-        field => ColumnAliases.Names(field).Prepend(field.Name),
-    ];
+    private const int RoundsMax = 8;
 
+    private readonly ColumnRules _rules;
     private int _lastColumnId;
-    private string? _refusal;
 
-    private SchemaEvolution(int lastColumnId) => _lastColumnId = lastColumnId;
+    private SchemaEvolution(int lastColumnId, ColumnRules rules) => (_lastColumnId, _rules) = (lastColumnId, rules);
 
     /// <summary>Fits the wanted columns, whose ids are ignored, into the table. Its other columns stay.</summary>
-    public static Evolution Evolve(TableSchema table, int lastColumnId, StructType wanted)
+    public static Evolution Evolve(TableSchema table, int lastColumnId, StructType wanted, ColumnRules rules = default)
     {
-        var evolution = new SchemaEvolution(Math.Max(lastColumnId, table.HighestFieldId));
-        var columns = evolution.MergeFields(table.Root, wanted, "");
-        if (evolution._refusal is null && columns == table.Root)
-        {
-            return new Evolution.Same();
-        }
+        var evolution = new SchemaEvolution(Math.Max(lastColumnId, table.HighestFieldId), rules);
+        var columns = table.Root;
 
-        evolution.Check(columns, wanted);
-        return evolution._refusal is { } reason
-            ? new Evolution.Refused(reason)
-            : new Evolution.Changed(columns, evolution._lastColumnId);
-    }
-
-    /// <summary>For each wanted field, the index of its column in the table's struct, or -1.</summary>
-    public static int[] Match(StructType table, StructType wanted)
-    {
-        var matches = Enumerable.Repeat(-1, wanted.Fields.Count).ToArray();
-        var taken = new HashSet<int>();
-        foreach (var keysOf in Identities)
+        // Decoders match their fields against the new schema, where new aliases may lead them to other columns.
+        for (var round = 0; round < RoundsMax; round++)
         {
-            var columns = table.Fields
-                .SelectMany((column, index) => keysOf(column).Select(key => (key, index)))
-                .ToLookup(pair => pair.key, pair => pair.index);
-            foreach (var (index, field) in wanted.Fields.Index().Where(pair => matches[pair.Index] < 0))
+            var merged = evolution.MergeFields(columns, wanted);
+            if (merged == columns)
             {
-                matches[index] = keysOf(field).SelectMany(key => columns[key]).FirstOrDefault(taken.Add, -1);
+                return Judge(table, columns, evolution._lastColumnId);
             }
+
+            columns = new ColumnNames(columns, rules).Separate(merged);
         }
 
-        return matches;
+        return new Evolution.Refused("The aliases of several fields name the same column.");
     }
 
-    private static bool Holds(PrimitiveType column, PrimitiveType value) => (column.Kind, value.Kind) switch
+    /// <summary>Takes the table's own columns with new ones among them, which have the id 0.</summary>
+    public static Evolution Extend(TableSchema table, int lastColumnId, StructType extended, ColumnRules rules)
     {
-        (PrimitiveKind.Long, PrimitiveKind.Int) or (PrimitiveKind.Double, PrimitiveKind.Float) => true,
-        (PrimitiveKind.Decimal, PrimitiveKind.Decimal) =>
-            column.Scale == value.Scale && column.Precision >= value.Precision,
+        var evolution = new SchemaEvolution(Math.Max(lastColumnId, table.HighestFieldId), rules);
+        var columns = new ColumnNames(table.Root, rules).Separate((StructType)Number(extended));
+        return Judge(table, columns, evolution._lastColumnId);
 
-        // The column keeps its type. One of text rejects only those records whose bytes are not text.
-        (PrimitiveKind.Binary, PrimitiveKind.String) or (PrimitiveKind.String, PrimitiveKind.Binary) => true,
-        _ => column == value,
-    };
+        IcebergType Number(IcebergType type) => type.WithChildren(
+        [
+            .. type.Children.Select(
+                child => child.Id == 0 ? evolution.NewColumn(child) : child with { Type = Number(child.Type) }),
+        ]);
+    }
+
+    private static Evolution Judge(TableSchema table, StructType columns, int lastColumnId) =>
+        columns == table.Root ? new Evolution.Same()
+        : WhyNot(columns) is { } reason ? new Evolution.Refused(reason)
+        : new Evolution.Changed(columns, lastColumnId);
+
+    /// <summary>Refuses a schema that a catalog or Parquet would not take, which would stop the table.</summary>
+    private static string? WhyNot(StructType columns)
+    {
+        var paths = new HashSet<string>();
+        var leaves = 0;
+        return Flatten(columns, "").Select(one => Check(one.Path, one.Field)).FirstOrDefault(why => why is not null);
+
+        string? Check(string path, Field field) => field.Type switch
+        {
+            _ when !paths.Add(path) => $"Two columns would have the name '{path}'.",
+            _ when field.Name.Length == 0 || field.Name.Contains('\0') => $"No column can be named '{path}'.",
+            StructType { Fields.Count: 0 } => $"The column '{path}' has no fields.",
+            PrimitiveType when ++leaves > LeavesMax => $"The table would have more than {LeavesMax} columns.",
+            _ => null,
+        };
+    }
 
     private static IEnumerable<(string Path, Field Field)> Flatten(IcebergType type, string prefix) =>
         type.Children.SelectMany(
             field => Flatten(field.Type, $"{prefix}{field.Name}.").Prepend((prefix + field.Name, field)));
 
-    /// <summary>
-    /// Most engines ignore case, and fail on a table with both <c>a</c> and <c>A</c>. So the later name gets its
-    /// column's id appended, and stays as an alias.
-    /// </summary>
-    private static StructType SeparateByCase(StructType before, List<Field> columns)
+    private static Field VariantOf(Field original, Field wanted)
     {
-        var kept = columns.Select(column => column.Name).Intersect(before.Fields.Select(column => column.Name));
-        var names = kept.ToHashSet(StringComparer.OrdinalIgnoreCase);
-        return new StructType(columns.ConvertAll(Separate));
+        var kind = string.Concat(wanted.Type.ToString().TakeWhile(char.IsAsciiLetter));
+        return wanted with { Name = $"{wanted.Name}_{kind}", Doc = ColumnAliases.OfVariant(original) };
+    }
 
-        Field Separate(Field column)
+    /// <summary>A name that another column keeps shows that the schema is the older one, so it renames nothing.
+    /// </summary>
+    private static void Rename(List<Field> columns, Dictionary<int, Field> renames)
+    {
+        for (var count = -1; count != renames.Count;)
         {
-            var name = column.Name;
-            while (names.TryGetValue(name, out var taken) && taken != column.Name)
-            {
-                name = $"{name}_{column.Id}";
-            }
+            count = renames.Count;
+            var kept = columns.Where((_, index) => !renames.ContainsKey(index)).Select(ColumnAliases.SourceName)
+                .ToHashSet();
+            renames = renames.Where(rename => !kept.Contains(rename.Value.Name)).ToDictionary();
+        }
 
-            names.Add(name);
-            return name == column.Name ? column : ColumnAliases.Rename(column, column with { Name = name });
+        foreach (var (index, field) in renames)
+        {
+            columns[index] = ColumnAliases.Rename(columns[index], field);
         }
     }
 
-    private StructType MergeFields(StructType table, StructType wanted, string prefix)
+    private StructType MergeFields(StructType table, StructType wanted)
     {
         var columns = table.Fields.ToList();
-        foreach (var (field, index) in wanted.Fields.Zip(Match(table, wanted)))
+        Dictionary<int, Field> renames = [];
+        foreach (var (field, original) in wanted.Fields.Zip(ColumnMatching.Identify(table, wanted)))
         {
+            var index = original < 0 ? -1 : ColumnMatching.Choose(table, original, field.Type, _rules.TextTakesBytes);
             if (index < 0)
             {
-                columns.Add(NewColumn(field, isRequired: false));
+                columns.Add(NewColumn(original < 0 ? field : VariantOf(columns[original], field)));
                 continue;
             }
 
-            var column = Merge(columns[index], field, prefix);
-            var isKnownName = column.Name == field.Name || ColumnAliases.Names(column).Contains(field.Name);
-            columns[index] = isKnownName ? column : ColumnAliases.Rename(column, field);
+            var column = columns[index] = Merge(columns[index], field);
+            if (index == original && ColumnAliases.SourceName(column) != field.Name
+                && !ColumnAliases.Names(column).Contains(field.Name))
+            {
+                renames[index] = field;
+            }
         }
 
-        return SeparateByCase(table, columns);
+        Rename(columns, renames);
+        return new StructType(columns);
     }
 
-    private Field Merge(Field column, Field wanted, string prefix)
+    private Field Merge(Field column, Field wanted) => column with
     {
-        var inside = $"{prefix}{column.Name}.";
-        IcebergType? type = (column.Type, wanted.Type) switch
+        Type = (column.Type, wanted.Type) switch
         {
-            (PrimitiveType old, PrimitiveType next) when Holds(old, next) => old,
-            (PrimitiveType old, PrimitiveType next) when Holds(next, old) => next,
-            (StructType old, StructType next) => MergeFields(old, next, inside),
-            (ListType old, ListType next) => new ListType(Merge(old.Element, next.Element, inside)),
-            (MapType old, MapType next) when Merge(old.Key, next.Key, inside) == old.Key =>
-                new MapType(old.Key, Merge(old.Value, next.Value, inside)),
-            _ => null,
-        };
-        if (type is null)
-        {
-            _refusal ??= $"The column '{prefix}{column.Name}' cannot change from {column.Type} to {wanted.Type}.";
-        }
+            (PrimitiveType old, PrimitiveType next) => ColumnMatching.IsWider(next, old) ? next : old,
+            (StructType old, StructType next) => MergeFields(old, next),
+            var (old, next) => old.WithChildren([.. old.Children.Zip(next.Children, Merge)]),
+        },
+    };
 
-        return column with { Type = type ?? column.Type };
-    }
-
-    private Field NewColumn(Field wanted, bool isRequired)
+    private Field NewColumn(Field wanted, bool isRequired = false)
     {
         var id = ++_lastColumnId;
         var type = wanted.Type;
         Field[] children = [.. type.Children.Select((child, index) => NewColumn(child, type is MapType && index == 0))];
-        type = type is StructType ? SeparateByCase(new StructType([]), [.. children]) : type.WithChildren(children);
-        return wanted with { Id = id, Type = type, IsRequired = isRequired };
-    }
-
-    /// <summary>Refuses a schema that a catalog or Parquet would not take, which would stop the table.</summary>
-    private void Check(StructType columns, StructType wanted)
-    {
-        var paths = new HashSet<string>();
-        var leaves = 0;
-        foreach (var (path, field) in Flatten(columns, ""))
-        {
-            _refusal ??= field.Type switch
-            {
-                _ when !paths.Add(path) => $"Two columns would have the name '{path}'.",
-                _ when field.Name.Length == 0 || field.Name.Contains('\0') => $"No column can be named '{path}'.",
-                StructType { Fields.Count: 0 } => $"The column '{path}' has no fields.",
-                PrimitiveType when ++leaves > LeavesMax => $"The table would have more than {LeavesMax} columns.",
-                _ => null,
-            };
-        }
-
-        // Decoders match their fields against the new schema, and must find columns that fit.
-        if (_refusal is null && MergeFields(columns, wanted, "") != columns)
-        {
-            _refusal ??= "The aliases of several fields name the same column.";
-        }
+        return wanted with { Id = id, Type = type.WithChildren(children), IsRequired = isRequired };
     }
 }

@@ -7,12 +7,15 @@ namespace FastLog.Iceberg.Files;
 internal static class FileLocation
 {
     /// <summary>The location of a <see cref="StoreUrl"/>, without a final slash.</summary>
-    public static string Of(string storeUrl) => (StoreUrl.Parse(storeUrl) switch
+    public static string Of(string storeUrl, Uri? azureEndpoint = null) => (StoreUrl.Parse(storeUrl) switch
     {
         StoreUrl.Folder folder => $"file://{folder.Root}",
-        StoreUrl.Container blobs => $"abfss://{blobs.Name}@{blobs.Account}.dfs.core.windows.net/{blobs.Prefix}",
+        StoreUrl.Container blobs => $"abfss://{blobs.Name}@{AzureHost(blobs.Account, azureEndpoint)}/{blobs.Prefix}",
         _ => storeUrl,
     }).TrimEnd('/');
+
+    public static bool IsLocal(string location) =>
+        location.StartsWith("file:/", StringComparison.Ordinal) || location.StartsWith('/');
 
     /// <summary>Whether a location lies below a folder, on a path that cannot lead out of it.</summary>
     public static bool IsInside(string location, string folder) => PathBelow(folder, location) is not null;
@@ -22,7 +25,7 @@ internal static class FileLocation
     /// <exception cref="IOException">No store holds it.</exception>
     public static (string StoreUrl, string Name) Resolve(string location, string? warehouseUrl)
     {
-        if (location.StartsWith("file:/", StringComparison.Ordinal) || location.StartsWith('/'))
+        if (IsLocal(location))
         {
             // Catalogs write no scheme, or one with one or three slashes.
             var path = location[location.IndexOf('/', StringComparison.Ordinal)..].TrimStart('/');
@@ -41,6 +44,13 @@ internal static class FileLocation
             _ => throw new IOException($"{location} is not a plain path in S3, Azure Blob Storage or a directory."),
         };
     }
+
+    // Engines connect to this host, so it must be in the account's cloud. An emulator or a proxy shows no cloud.
+    private static string AzureHost(string account, Uri? endpoint) =>
+        endpoint?.Host.Replace(".privatelink.", ".", StringComparison.Ordinal).Split(".blob.") is [var first, var cloud]
+        && first.Split('.')[0] == account
+            ? $"{first}.dfs.{cloud}"
+            : $"{account}.dfs.core.windows.net";
 
     private static string? PathBelow(string folder, string location)
     {

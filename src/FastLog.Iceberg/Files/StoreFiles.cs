@@ -7,13 +7,19 @@ namespace FastLog.Iceberg.Files;
 
 /// <summary>Table files in object stores, with the checksums, timeouts and retries of tiered storage. A catalog may
 /// give each table a bucket of its own, so a store is opened when a location first names it.</summary>
-internal sealed class StoreFiles(IcebergConfig config, TimeProvider time) : ITableFiles, IDisposable
+internal sealed class StoreFiles(IcebergConfig config, TimeProvider time, Func<string, DiskSpace>? measure = null)
+    : ITableFiles, IDisposable
 {
     private const int StallMsMax = 60_000;
 
     private readonly Lock _lock = new();
     private readonly PosixFileSystem _disk = new();
     private readonly Dictionary<string, WatchedStore> _stores = [];
+    private readonly WarehouseSpace? _space =
+        config.WarehouseUrl is { } warehouse && StoreUrl.Parse(warehouse) is StoreUrl.Folder directory
+            ? new WarehouseSpace(directory.Root, measure ?? new PosixFileSystem().SpaceOf, time)
+            : null;
+
     private volatile bool _hasDirectory;
 
     public async Task WriteAsync(string location, ReadOnlyMemory<byte> bytes, CancellationToken cancellation)
@@ -22,7 +28,9 @@ internal sealed class StoreFiles(IcebergConfig config, TimeProvider time) : ITab
         await CreateDirectoryAsync(cancellation).ConfigureAwait(false);
         try
         {
-            await store.PutAsync(name, bytes, cancellation).ConfigureAwait(false);
+            var isData = name.EndsWith(".parquet", StringComparison.Ordinal);
+            var space = FileLocation.IsLocal(location) ? _space : null;
+            await (space?.SpendAsync(bytes.Length, isData, PutAsync, cancellation) ?? PutAsync()).ConfigureAwait(false);
         }
         catch (IOException e) when (e.Message.Contains(TieringConfig.UrlKey, StringComparison.Ordinal))
         {
@@ -30,6 +38,8 @@ internal sealed class StoreFiles(IcebergConfig config, TimeProvider time) : ITab
             throw new IOException(
                 e.Message.Replace(TieringConfig.UrlKey, IcebergConfig.WarehouseKey, StringComparison.Ordinal));
         }
+
+        Task PutAsync() => store.PutAsync(name, bytes, cancellation);
     }
 
     public Task<byte[]> ReadAsync(string location, CancellationToken cancellation)

@@ -17,6 +17,13 @@ internal sealed record Field(int Id, string Name, IcebergType Type, bool IsRequi
 {
     /// <summary>The comment that engines show. Only the fields of a struct can store one.</summary>
     public string? Doc { get; init; }
+
+    /// <summary>Whether both have the same names and types at every depth, whatever their ids.</summary>
+    public bool IsLike(Field other) => Name == other.Name
+        && (other.Type is PrimitiveType
+            ? Type == other.Type
+            : Type.GetType() == other.Type.GetType() && Type.Children.Count == other.Type.Children.Count
+                && Type.Children.Zip(other.Type.Children).All(pair => pair.First.IsLike(pair.Second)));
 }
 
 internal sealed record StructType(IReadOnlyList<Field> Fields) : IcebergType

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 namespace FastLog.Iceberg.Format;
 
 /// <summary>
-/// One version of a table. Tags, other branches, sort orders and statistics are not read. That loses nothing: a REST
+/// One version of a table. Tags, other branches, sort orders and statistics are not kept. That loses nothing: a REST
 /// catalog is sent only a <see cref="TableChange"/>, and no other engine writes to the built-in catalog.
 /// </summary>
 internal sealed record TableMetadata
@@ -50,6 +50,12 @@ internal sealed record TableMetadata
 
     /// <summary>The file that holds this version. The catalog sets it; it is no part of the JSON.</summary>
     public string? MetadataLocation { get; init; }
+
+    /// <summary>What a REST catalog sent for this version; otherwise 0.</summary>
+    public long SizeBytes { get; init; }
+
+    /// <summary>The snapshots that tags and other branches name.</summary>
+    public IReadOnlyList<long> NamedSnapshotIds { get; init; } = [];
 
     public Snapshot? CurrentSnapshot => CurrentSnapshotId is { } id ? FindSnapshot(id) : null;
 
@@ -100,6 +106,11 @@ internal sealed record TableMetadata
             Snapshots = snapshots,
             CurrentSnapshotId = ReadCurrentSnapshotId(json, snapshots),
             Retention = BranchRetention.FromJson((json["refs"] as JsonObject)?[MainBranch]),
+            NamedSnapshotIds =
+            [
+                .. (json["refs"] as JsonObject ?? []).Where(named => named.Key != MainBranch)
+                    .Select(named => named.Value?.Optional<long>("snapshot-id")).OfType<long>(),
+            ],
             MetadataLog = Array.ConvertAll(
                 json.Items("metadata-log"),
                 entry => (entry.Required<long>("timestamp-ms"), entry.Required<string>("metadata-file"))),

@@ -10,7 +10,7 @@ namespace FastLog.Iceberg.Snapshots;
 /// </summary>
 internal sealed class SnapshotWriter(ITableFiles files, TimeProvider time)
 {
-    private const string OwnKeyPrefix = "fastlog.";
+    public const string OwnKeyPrefix = "fastlog.";
 
     /// <summary>Adds data files, or none, with further entries for the snapshot's summary.</summary>
     public async Task<TableChange> AppendAsync(

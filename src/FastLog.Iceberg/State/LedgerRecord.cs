@@ -12,8 +12,13 @@ internal sealed record LedgerRecord(string Key, byte[]? Value)
     public const string DefinitionKind = "table";
     public const string StatusKind = "writer";
     public const string PointerKind = "pointer";
+    public const string DropKind = "drop";
+    public const string TokenKeyKind = "token-key";
 
     private const int FormatVersion = 1;
+
+    // Earlier releases skip a definition of this version. They would otherwise write its table without its options.
+    private const int OptionsVersion = 2;
 
     private static readonly JsonSerializerOptions Json = new()
     {
@@ -33,7 +38,18 @@ internal sealed record LedgerRecord(string Key, byte[]? Value)
     public static string KeyOf(TablePointer pointer) =>
         $"{PointerKind}/{pointer.Table}/{pointer.Version}/{pointer.Nonce:N}";
 
-    public static LedgerRecord Of(TableDefinition definition) => Of(DefinitionKey(definition.Name), definition);
+    public static string KeyOf(TableDrop drop) => $"{DropKind}/{Path.GetFileName(drop.Folder)}";
+
+    public static LedgerRecord Of(TableDefinition definition) => Of(
+        DefinitionKey(definition.Name),
+        definition,
+        definition is { Values: ValueMode.Bytes or ValueMode.Schema, Keys: ValueMode.Bytes, ValueSchema: null }
+            ? FormatVersion
+            : OptionsVersion);
+
+    public static LedgerRecord Of(TableDrop drop) => Of(KeyOf(drop), drop);
+
+    public static LedgerRecord OfTokenKey(Guid id, byte[] key) => Of($"{TokenKeyKind}/{id:N}", key);
 
     public static LedgerRecord Of(WriterStatus status) => Of(StatusKey(status.Table, status.WriterId), status);
 
@@ -45,8 +61,11 @@ internal sealed record LedgerRecord(string Key, byte[]? Value)
     public T? Read<T>()
         where T : class => Parse<T>() is { Version: FormatVersion } read ? read.Value : null;
 
-    private static LedgerRecord Of<T>(string key, T value) =>
-        new(key, JsonSerializer.SerializeToUtf8Bytes(new Versioned<T>(FormatVersion, value), Json));
+    public TableDefinition? ReadDefinition() =>
+        Parse<TableDefinition>() is { Version: FormatVersion or OptionsVersion } read ? read.Value : null;
+
+    private static LedgerRecord Of<T>(string key, T value, int version = FormatVersion) =>
+        new(key, JsonSerializer.SerializeToUtf8Bytes(new Versioned<T>(version, value), Json));
 
     private Versioned<T>? Parse<T>()
     {

@@ -16,7 +16,13 @@ internal sealed record LedgerState
     public int SkippedCount { get; private init; }
 
     /// <summary>The tables of FastLog's own catalog, by name. They outlive their definitions.</summary>
-    public IEnumerable<string> StoredTables => Proposals.Keys;
+    public IEnumerable<string> StoredTables => Proposals.Keys.Where(table => PointerOf(table) is not null);
+
+    /// <summary>The tables that were dropped lately, by the keys of their records.</summary>
+    public ImmutableSortedDictionary<string, TableDrop> Drops { get; private init; } = None<TableDrop>();
+
+    /// <summary>What seals the access tokens of FastLog's own catalog.</summary>
+    public ImmutableSortedDictionary<string, byte[]> TokenKeys { get; private init; } = None<byte[]>();
 
     private ImmutableSortedDictionary<string, WriterStatus> Statuses { get; init; } = None<WriterStatus>();
 
@@ -26,8 +32,10 @@ internal sealed record LedgerState
     public IReadOnlyList<WriterStatus> StatusesOf(string table) =>
         [.. Statuses.Values.Where(status => status.Table == table)];
 
-    /// <summary>The first proposal of the highest version.</summary>
-    public TablePointer? PointerOf(string table) => ProposalsOf(table).MaxBy(pointer => pointer.Version);
+    /// <summary>The first proposal of the highest version, unless its table was dropped.</summary>
+    public TablePointer? PointerOf(string table) => ProposalsOf(table)
+        .Where(pointer => !Drops.Values.Any(drop => drop.Voids(pointer)))
+        .MaxBy(pointer => pointer.Version);
 
     /// <summary>The other proposals. No later record can make one of them the table's pointer.</summary>
     public IEnumerable<TablePointer> ObsoletePointersOf(string table)
@@ -45,6 +53,12 @@ internal sealed record LedgerState
             && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var version)
             && Guid.TryParseExact(id, "N", out var nonce) =>
             ApplyPointer(record, new TablePointer(table, version, nonce, Location: "")),
+        [LedgerRecord.DropKind, _] => record.Read<TableDrop>() is { } drop && LedgerRecord.KeyOf(drop) == record.Key
+            ? this with { Drops = Drops.SetItem(record.Key, drop) }
+            : Skip(record) with { Drops = Drops.Remove(record.Key) },
+        [LedgerRecord.TokenKeyKind, var id] => record.Read<byte[]>() is { } key
+            ? this with { TokenKeys = TokenKeys.SetItem(id, key) }
+            : Skip(record) with { TokenKeys = TokenKeys.Remove(id) },
         _ => Skip(record),
     };
 
@@ -57,7 +71,7 @@ internal sealed record LedgerState
         record.Value is null ? this : this with { SkippedCount = SkippedCount + 1 };
 
     private LedgerState ApplyDefinition(LedgerRecord record, string table) =>
-        record.Read<TableDefinition>() is { Topic.Length: > 0, CommitIntervalMs: >= 0 } definition
+        record.ReadDefinition() is { Topic.Length: > 0, CommitIntervalMs: >= 0 } definition
         && definition.Name == table && TableDefinition.WhyNotName(table) is null
             ? this with { Definitions = Definitions.SetItem(table, definition) }
             : Skip(record) with { Definitions = Definitions.Remove(table) };

@@ -3,7 +3,7 @@ using FastLog.Iceberg.Format;
 
 namespace FastLog.Iceberg.State;
 
-/// <summary>What becomes of a record's value.</summary>
+/// <summary>What becomes of a record's value, or of its key.</summary>
 internal enum ValueMode
 {
     /// <summary>One binary column.</summary>
@@ -11,6 +11,12 @@ internal enum ValueMode
 
     /// <summary>Typed columns, from the schema that the record names.</summary>
     Schema,
+
+    /// <summary>One string column.</summary>
+    Text,
+
+    /// <summary>Typed columns, inferred from plain JSON.</summary>
+    Json,
 }
 
 /// <summary>A request to write a topic as a table. Only a worker's settings say where that table lies.</summary>
@@ -21,6 +27,12 @@ internal sealed record TableDefinition(string Name, string Topic)
     private const int NameLengthMax = 200;
 
     public ValueMode Values { get; init; } = ValueMode.Bytes;
+
+    public ValueMode Keys { get; init; } = ValueMode.Bytes;
+
+    public NamedSchema? ValueSchema { get; init; }
+
+    public NamedSchema? KeySchema { get; init; }
 
     public TimeGrain Partitioning { get; init; } = TimeGrain.Day;
 

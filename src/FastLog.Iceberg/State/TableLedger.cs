@@ -64,6 +64,18 @@ internal sealed class TableLedger(ILedgerLog log, TimeProvider? time = null) : I
     public Task PutAsync(WriterStatus status, CancellationToken cancellation) =>
         log.AppendAsync(LedgerRecord.Of(status), cancellation);
 
+    public Task PutAsync(TableDrop drop, CancellationToken cancellation) =>
+        log.AppendAsync(LedgerRecord.Of(drop), cancellation);
+
+    public Task AddTokenKeyAsync(byte[] key, CancellationToken cancellation) =>
+        log.AppendAsync(LedgerRecord.OfTokenKey(Guid.NewGuid(), key), cancellation);
+
+    public Task DeleteAsync(TableDrop drop, CancellationToken cancellation) =>
+        DeleteKeysAsync([LedgerRecord.KeyOf(drop)], cancellation);
+
+    public Task DeleteAsync(IEnumerable<TablePointer> pointers, CancellationToken cancellation) =>
+        DeleteKeysAsync(pointers.Select(LedgerRecord.KeyOf), cancellation);
+
     /// <summary>Deletes a definition and its statuses. The table stays in its catalog.</summary>
     public async Task DeleteAsync(string table, CancellationToken cancellation)
     {
@@ -84,8 +96,7 @@ internal sealed class TableLedger(ILedgerLog log, TimeProvider? time = null) : I
         var state = await ReadAsync(cancellation).ConfigureAwait(false);
         try
         {
-            await DeleteKeysAsync(state.ObsoletePointersOf(proposal.Table).Select(LedgerRecord.KeyOf), cancellation)
-                .ConfigureAwait(false);
+            await DeleteAsync(state.ObsoletePointersOf(proposal.Table), cancellation).ConfigureAwait(false);
         }
         catch (KafkaException)
         {

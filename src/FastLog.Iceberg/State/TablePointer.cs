@@ -18,6 +18,9 @@ internal sealed record TablePointer(string Table, long Version, Guid Nonce, stri
     /// <summary>The nonce of the version before.</summary>
     public Guid Parent { get; init; }
 
+    /// <summary>Lets a command refuse other options without reading the store. Earlier releases leave it out.</summary>
+    public TableLayout? Layout { get; init; }
+
     /// <summary>Judges this proposal by the table's pointer as it was read afterwards.</summary>
     public SwapOutcome OutcomeGiven(TablePointer? current) => (current?.Version - Version) switch
     {

@@ -1,3 +1,4 @@
+using FastLog.Iceberg.Format;
 using FastLog.Iceberg.Writing;
 
 namespace FastLog.Iceberg.State;
@@ -17,6 +18,12 @@ internal sealed record WriterStatus(string Table, string WriterId)
     public TableProgress? Progress { get; init; }
 
     public string? Error { get; init; }
+
+    /// <summary>That of the stored table, which its definition cannot change.</summary>
+    public TimeGrain? Partitioning { get; init; }
+
+    /// <summary>What only a writer can see, and does not stop it yet.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
 
     public bool IsLiveAt(long nowMs) => !IsStopped && nowMs - UpdatedMs < 3 * HeartbeatMs;
 }

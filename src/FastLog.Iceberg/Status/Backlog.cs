@@ -19,6 +19,8 @@ internal sealed record Backlog(long? Lag, IReadOnlyList<TableGap> Deleted, strin
     private const double SearchIntervalShare = 0.02;
     private const long SearchIntervalMsMax = 10 * TimeSpan.MillisecondsPerMinute;
 
+    public LagHistory History { get; private init; } = LagHistory.Empty;
+
     /// <summary>When the logs were last searched for old records, and with which retention.</summary>
     private (long AtMs, long RetentionMs)? Search { get; init; }
 
@@ -50,6 +52,8 @@ internal sealed record Backlog(long? Lag, IReadOnlyList<TableGap> Deleted, strin
         return new Backlog(ends.Count == partitions.Count ? lagging.Sum(LagOf) : null, [.. deleted], warning)
         {
             Search = search,
+            History = (previous?.History ?? LagHistory.Empty)
+                .After(lagging.ToDictionary(name => name.Partition, name => (OffsetOf(name), ends[name])), nowMs),
         };
 
         long OffsetOf(TopicAndPartition name) => isReplaced ? 0 : progress.PositionOf(name.Partition).Offset;

@@ -17,6 +17,7 @@ internal sealed record TableReport
     // Nothing closes a gap, so health would otherwise never recover.
     private const long GapReportedMs = 7 * TimeSpan.MillisecondsPerDay;
 
+    /// <summary>With the options that are in force.</summary>
     public required TableDefinition Definition { get; init; }
 
     public TableState State { get; init; }
@@ -69,9 +70,16 @@ internal sealed record TableReport
         var standstill = state == TableState.NoWriter
             ? "no writer is running: see the brokers' health, or start 'fastlog table run'"
             : error;
+        var grain = statuses.Select(status => status.Partitioning).FirstOrDefault(stored => stored is not null);
+        string?[] warnings =
+        [
+            backlog?.RetentionWarning,
+            Rejections.WarningOf(newest?.Progress, definition.RejectedName),
+            .. live.SelectMany(status => status.Warnings).Distinct(),
+        ];
         return new TableReport
         {
-            Definition = definition,
+            Definition = definition with { Partitioning = grain ?? definition.Partitioning },
             State = state,
             Lag = backlog?.Lag,
             Rows = newest?.Progress?.Rows ?? 0,
@@ -82,7 +90,7 @@ internal sealed record TableReport
             Gaps = gaps,
             RetentionWarning = backlog?.RetentionWarning,
             Writers = [.. live.Select(status => status.WriterId)],
-            Problems = [.. ProblemsOf(standstill, gaps, backlog?.RetentionWarning, nowMs)],
+            Problems = [.. ProblemsOf(standstill, gaps, warnings, nowMs)],
         };
     }
 
@@ -90,7 +98,7 @@ internal sealed record TableReport
         [.. gaps.Where(gap => nowMs - gap.FoundMs < GapReportedMs)];
 
     public static IEnumerable<string> ProblemsOf(
-        string? error, IEnumerable<TableGap> gaps, string? retentionWarning, long nowMs)
+        string? error, IEnumerable<TableGap> gaps, IEnumerable<string?> warnings, long nowMs)
     {
         var gap = Recent(gaps, nowMs) switch
         {
@@ -98,7 +106,7 @@ internal sealed record TableReport
             [var only] => only.ToString(),
             [.., var last] => $"{last}, and there are other gaps",
         };
-        return new[] { error, gap, retentionWarning }.OfType<string>();
+        return new[] { error, gap }.Concat(warnings).OfType<string>();
     }
 
     private static string? ErrorOf(List<WriterStatus> live)

@@ -22,6 +22,9 @@ internal readonly ref struct FramedValue
         }
     }
 
+    /// <summary>A value that has neither a schema id nor message indexes.</summary>
+    public FramedValue(ReadOnlySpan<byte> bare) => Body = bare;
+
     /// <summary>Null if the value names no schema.</summary>
     public (int Id, Guid Guid)? Schema { get; }
 
@@ -34,7 +37,7 @@ internal readonly ref struct FramedValue
     public ReadOnlySpan<byte> ReadMessage()
     {
         var reader = new WireReader(Body);
-        for (var count = _headerIndexes.IsEmpty ? reader.Zigzag() : 0; count > 0; count--)
+        for (var count = Schema is not null && _headerIndexes.IsEmpty ? reader.Zigzag() : 0; count > 0; count--)
         {
             reader.Zigzag();
         }

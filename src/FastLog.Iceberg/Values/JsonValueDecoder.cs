@@ -10,6 +10,11 @@ internal sealed class JsonValueDecoder(JsonPlan root) : ValueDecoder
 {
     private const int ShownCharsMax = 100;
 
+    public static InvalidDataException NotJson(JsonException cause) => new(
+        $"the value is not JSON of at most {SchemaLimits.NestingMax} levels: "
+        + $"see line {cause.LineNumber + 1}, byte {cause.BytePositionInLine + 1}",
+        cause);
+
     protected override void WriteColumns(FramedValue value, StructWriter row)
     {
         var body = value.Body;
@@ -35,10 +40,7 @@ internal sealed class JsonValueDecoder(JsonPlan root) : ValueDecoder
         }
         catch (JsonException e)
         {
-            throw new InvalidDataException(
-                $"the value is not JSON of at most {SchemaLimits.NestingMax} levels: "
-                + $"see line {e.LineNumber + 1}, byte {e.BytePositionInLine + 1}",
-                e);
+            throw NotJson(e);
         }
     }
 

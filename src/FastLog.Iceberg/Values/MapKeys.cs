@@ -22,11 +22,16 @@ internal sealed class MapKeys : IEqualityComparer<MapKeys.Key>
 
     public void Add(int map, ReadOnlySpan<byte> key, string column)
     {
-        _bytes.AddRange(key);
-        if (!_keys.Add(new(map, _bytes.Count - key.Length, key.Length)))
+        if (!TryAdd(map, key))
         {
             throw new InvalidDataException($"{column} has a key twice");
         }
+    }
+
+    public bool TryAdd(int map, ReadOnlySpan<byte> key)
+    {
+        _bytes.AddRange(key);
+        return _keys.Add(new(map, _bytes.Count - key.Length, key.Length));
     }
 
     public void Clear()

@@ -42,7 +42,7 @@ internal abstract record Plan<TSelf>
     /// <summary>The same plan with the positions that its columns have in a table.</summary>
     public TSelf Bind(IcebergType table, int index = 0)
     {
-        var indexes = Type is StructType wanted ? SchemaEvolution.Match((StructType)table, wanted) : [0, 1];
+        var indexes = Type is StructType wanted ? ColumnMatching.Match((StructType)table, wanted) : [0, 1];
         var children = Type is PrimitiveType ? Children : [.. Children.Zip(indexes, BindChild)];
         return (TSelf)(this with { Index = index, Children = children });
 

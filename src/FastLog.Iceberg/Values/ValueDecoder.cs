@@ -20,15 +20,18 @@ internal abstract class ValueDecoder
     private byte[] _scratch = [];
     private int _elements;
 
+    /// <summary>Whether its values come without a schema id, even if they begin like one.</summary>
+    public bool IsBare { get; set; }
+
     protected MapKeys Keys { get; } = new();
 
-    /// <summary>Writes a value, with its schema id, into the open row.</summary>
+    /// <summary>Writes a value, with its schema id, into the open row or struct.</summary>
     /// <returns>Null, or why the value does not fit. The caller then rolls the row back.</returns>
-    public string? Write(ReadOnlySpan<byte> value, ReadOnlySpan<byte> idHeader, RowBuffer rows)
+    public string? Write(ReadOnlySpan<byte> value, ReadOnlySpan<byte> idHeader, StructWriter columns)
     {
         try
         {
-            WriteColumns(new FramedValue(value, idHeader), rows.Root);
+            WriteColumns(IsBare ? new FramedValue(value) : new FramedValue(value, idHeader), columns);
             return null;
         }
         catch (InvalidDataException e)

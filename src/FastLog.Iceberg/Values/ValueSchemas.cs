@@ -3,8 +3,8 @@ using FastLog.Schemas.Rest;
 
 namespace FastLog.Iceberg.Values;
 
-/// <summary>Finds the shapes of a topic's values in the schema registry. One thread at a time may use it.</summary>
-internal sealed class ValueSchemas(SchemaRegistryClient registry, string topic, TimeProvider time)
+/// <summary>Finds the shapes of a topic's values or keys in the registry. One thread at a time may use it.</summary>
+internal sealed class ValueSchemas(SchemaRegistryClient? registry, string topic, TimeProvider time, bool isKey = false)
 {
     /// <summary>How many schemas and shapes are cached, together.</summary>
     public const int CachedMax = 256;
@@ -20,11 +20,16 @@ internal sealed class ValueSchemas(SchemaRegistryClient registry, string topic, 
     private static readonly TimeSpan RefusalLifetime = TimeSpan.FromSeconds(1);
     private static readonly ValueShape NoSchema = ValueShape.Refused("the value has no schema id");
 
-    private readonly string _subject = WireFormat.Subject(topic, isKey: false);
+    private readonly string _subject = WireFormat.Subject(topic, isKey);
     private readonly Dictionary<(int Id, Guid Guid), Answer> _answers = [];
     private int _cached;
     private long? _waitedInVainAt;
     private Answer? _unused;
+
+    private SchemaRegistryClient Registry => registry ?? throw NoRegistry();
+
+    public static InvalidDataException NoRegistry() =>
+        new("typed values need a schema registry: set iceberg.schema.registry.url");
 
     /// <summary>Null if the registry must be asked, which <see cref="FindAsync"/> does.</summary>
     public ValueShape? Find(ReadOnlySpan<byte> value, ReadOnlySpan<byte> idHeader)
@@ -73,7 +78,7 @@ internal sealed class ValueSchemas(SchemaRegistryClient registry, string topic, 
         {
             try
             {
-                var record = await registry.OpenInAsync(_subject, value, idHeader, cancellationToken);
+                var record = await Registry.OpenInAsync(_subject, value, idHeader, cancellationToken);
                 return new(record!.Value.Schema, time.GetTimestamp(), []);
             }
             catch (SchemaRegistryException e) when (e.ErrorCode == Forbidden && !hasRights)
@@ -88,7 +93,7 @@ internal sealed class ValueSchemas(SchemaRegistryClient registry, string topic, 
             }
             catch (Exception e) when (IsVerdict(e))
             {
-                registry.Forget(_subject, name.Id, name.Guid);
+                Registry.Forget(_subject, name.Id, name.Guid);
                 var shown = name.Guid == Guid.Empty ? $"{name.Id}" : $"{name.Guid}";
                 var refusal = ValueShape.Refused($"the registry has no usable schema {shown}: {e.Message}");
                 return new(null, time.GetTimestamp(), [([], refusal)]);
@@ -105,8 +110,8 @@ internal sealed class ValueSchemas(SchemaRegistryClient registry, string topic, 
     {
         try
         {
-            var latest = await registry.GetVersionAsync(_subject, cancellationToken: cancellationToken);
-            await registry.GetParsedInAsync(_subject, latest.Id, cancellationToken);
+            var latest = await Registry.GetVersionAsync(_subject, cancellationToken: cancellationToken);
+            await Registry.GetParsedInAsync(_subject, latest.Id, cancellationToken);
             return true;
         }
         catch (Exception e) when (e is SchemaException or SchemaRegistryException)
@@ -130,9 +135,11 @@ internal sealed class ValueSchemas(SchemaRegistryClient registry, string topic, 
             }
         }
 
+        var (id, guid) = value.Schema!.Value;
+        var origin = guid == Guid.Empty ? new SchemaOrigin(id) : new SchemaOrigin(null, guid);
         var planned = answer.Schema!.Type == SchemaType.Protobuf
-            ? PlanMessage(answer.Schema, value.FromIndexes.ToArray())
-            : (Indexes: [], Shape: ValueShape.Of(answer.Schema));
+            ? PlanMessage(answer.Schema, value.FromIndexes.ToArray(), origin)
+            : (Indexes: [], Shape: ValueShape.Of(answer.Schema, origin: origin));
         if (planned.Shape != ValueShape.NoMessage)
         {
             CountEntry();
@@ -142,12 +149,12 @@ internal sealed class ValueSchemas(SchemaRegistryClient registry, string topic, 
         return planned.Shape;
     }
 
-    private static (byte[] Indexes, ValueShape Shape) PlanMessage(ParsedSchema schema, byte[] body)
+    private static (byte[] Indexes, ValueShape Shape) PlanMessage(ParsedSchema schema, byte[] body, SchemaOrigin origin)
     {
         try
         {
             var (indexes, message) = WireFormat.SplitMessageIndexes(body);
-            return (body[..^message.Length], ValueShape.Of(schema, indexes));
+            return (body[..^message.Length], ValueShape.Of(schema, indexes, origin));
         }
         catch (SchemaException)
         {

@@ -11,9 +11,9 @@ internal sealed class ValueShape
 {
     public static readonly ValueShape NoMessage = Refused("the value names no message of its Protobuf schema");
 
-    private readonly Func<TableSchema, ValueDecoder> _bind;
+    private readonly Func<StructType, ValueDecoder> _bind;
 
-    private ValueShape(StructType columns, Func<TableSchema, ValueDecoder> bind)
+    private ValueShape(StructType columns, Func<StructType, ValueDecoder> bind)
     {
         Columns = columns;
         _bind = bind;
@@ -24,20 +24,22 @@ internal sealed class ValueShape
 
     public string? Reason { get; private init; }
 
+    public SchemaLabel? Label { get; private init; }
+
     public static ValueShape Refused(string reason) =>
         new(new StructType([]), _ => throw new InvalidOperationException(reason)) { Reason = reason };
 
     /// <summary>Without indexes, a Protobuf schema gives the shape of its first message.</summary>
-    public static ValueShape Of(ParsedSchema schema, int[]? messageIndexes = null)
+    public static ValueShape Of(ParsedSchema schema, int[]? messageIndexes = null, SchemaOrigin origin = default)
     {
         try
         {
             return schema switch
             {
-                AvroSchema avro => From(AvroPlanner.PlanRow(avro.Root), plan => new AvroValueDecoder(plan)),
-                JsonSchema json => From(JsonPlanner.PlanRow(json.Root), plan => new JsonValueDecoder(plan)),
+                AvroSchema avro => From(AvroPlanner.PlanRow(avro.Root), avro.Name, plan => new AvroValueDecoder(plan)),
+                JsonSchema json => From(JsonPlanner.PlanRow(json.Root), json.Name, plan => new JsonValueDecoder(plan)),
                 _ => ((ProtobufSchema)schema).FindMessage(messageIndexes ?? [0]) is { } message
-                    ? From(ProtobufPlanner.PlanRow(message), plan => new ProtobufValueDecoder(plan))
+                    ? From(ProtobufPlanner.PlanRow(message), message.FullName, plan => new ProtobufValueDecoder(plan))
                     : NoMessage,
             };
         }
@@ -45,11 +47,21 @@ internal sealed class ValueShape
         {
             return Refused($"the schema does not fit a table: {e.Message}");
         }
+
+        ValueShape From<TPlan>(TPlan row, string? name, Func<TPlan, ValueDecoder> newDecoder)
+            where TPlan : Plan<TPlan>
+        {
+            return new((StructType)row.Type, BindTo) { Label = new SchemaLabel(name, origin) };
+
+            ValueDecoder BindTo(StructType columns)
+            {
+                var decoder = newDecoder(row.Bind(columns));
+                decoder.IsBare = origin.IsBare;
+                return decoder;
+            }
+        }
     }
 
-    /// <summary>A decoder for a table that has all of <see cref="Columns"/>.</summary>
-    public ValueDecoder Bind(TableSchema table) => _bind(table);
-
-    private static ValueShape From<TPlan>(TPlan row, Func<TPlan, ValueDecoder> decoder)
-        where TPlan : Plan<TPlan> => new((StructType)row.Type, table => decoder(row.Bind(table.Root)));
+    /// <summary>A decoder for a table or struct that has all of <see cref="Columns"/>.</summary>
+    public ValueDecoder Bind(StructType columns) => _bind(columns);
 }

@@ -51,6 +51,7 @@ internal sealed class Advance(TableProgress start)
             LeaderEpochs = [.. positions.Select(position => position.LeaderEpoch)],
             Rows = table.Rows + Rows,
             Rejected = table.Rejected + Rejected,
+            RejectedShare = Rejections.ShareAfter(table, Rows, Rejected),
             ReadBytes = table.ReadBytes + ReadBytes,
         };
     }

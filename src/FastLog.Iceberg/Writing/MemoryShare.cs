@@ -1,31 +1,25 @@
 namespace FastLog.Iceberg.Writing;
 
-/// <summary>
-/// What each table may use of its worker's memory. The shares are equal, so a table whose store hangs never keeps
-/// another waiting. What the limits below leave over is for the file that is being encoded.
-/// </summary>
-internal sealed class MemoryShare(long totalBytes)
+/// <summary>What one table may use of its worker's memory. One thread at a time may use it.</summary>
+internal sealed class MemoryShare(WorkerMemory worker, string table)
 {
-    private const int FetchBytesMin = 64 * 1024;
-    private const int FetchBytesMax = 4 * 1024 * 1024;
     private const long FileBytesMax = 128 * 1024 * 1024;
+    private const long StepBytes = 128 * 1024;
 
-    private long _bytes = totalBytes;
+    private long _toldBytes;
 
-    public long BuffersBytes => Bytes / 2;
+    public long BuffersBytes { get; private set; }
 
-    /// <summary>Buffers grow by doubling, and one of this size still fits, so a steady table reuses it.</summary>
-    public long FileBytes => Math.Min(Bytes / 5, FileBytesMax);
+    /// <summary>Buffers grow in steps, and one of this size still fits, so a steady table reuses it.</summary>
+    public long FileBytes => Math.Min(BuffersBytes / 5 * 2, FileBytesMax);
 
-    public long MetricsBytes => Bytes / 16;
+    public long MetricsBytes => BuffersBytes / 8;
 
-    private long Bytes => Volatile.Read(ref _bytes);
+    /// <summary>Asking the worker takes a lock, which most records are not worth.</summary>
+    public bool IsOutdated(long heldBytes) => Math.Abs(heldBytes - _toldBytes) >= StepBytes;
 
-    private long TotalBytes { get; } = totalBytes;
-
-    public void DivideAmong(int tablesCount) => Volatile.Write(ref _bytes, TotalBytes / Math.Max(1, tablesCount));
-
-    /// <summary>A consumer holds two fetches of each broker.</summary>
-    public int FetchBytes(int brokersCount) =>
-        (int)Math.Clamp(Bytes / 16 / Math.Max(1, brokersCount), FetchBytesMin, FetchBytesMax);
+    /// <param name="heldBytes">What the table holds now.</param>
+    /// <param name="bytesMin">What it needs to write files of more than a few rows.</param>
+    public void Update(long heldBytes, long bytesMin) =>
+        (_toldBytes, BuffersBytes) = (heldBytes, Math.Max(bytesMin, worker.Hold(table, heldBytes)));
 }

@@ -1,7 +1,7 @@
 using FastLog.Iceberg.Columns;
 using FastLog.Iceberg.Files;
 using FastLog.Iceberg.Format;
-using FastLog.Iceberg.Values;
+using FastLog.Iceberg.Rows;
 using FastLog.Records;
 
 namespace FastLog.Iceberg.Writing;
@@ -11,15 +11,19 @@ namespace FastLog.Iceberg.Writing;
 /// All partitions of the topic share the buffers, so their number costs no memory.
 /// </summary>
 internal sealed class PendingRows(
-    TableMetadata table, RowKind kind, string topicId, ITableFiles files, TimeProvider time)
+    TableMetadata table, RowKind kind, string topicId, MemoryShare memory, ITableFiles files, TimeProvider time)
 {
     // About what a column takes in a buffer without rows, or in a file's metrics.
     private const int ColumnOverheadBytes = 512;
+
+    // Partition, offset and timestamp.
+    private const int FirstColumnsCount = 3;
 
     private readonly Envelope _envelope = new(table, kind, topicId);
     private readonly long _overheadBytes = (long)table.Schema.AllFields.Count() * ColumnOverheadBytes;
     private readonly Dictionary<int, RowBuffer> _buffers = [];
     private readonly List<DataFile> _written = [];
+    private long _metricsBytes;
 
     public IReadOnlyList<DataFile> Files => _written;
 
@@ -33,8 +37,8 @@ internal sealed class PendingRows(
     /// <summary>The memory of the buffers.</summary>
     public long HeldBytes { get; private set; }
 
-    /// <summary>The memory that describes <see cref="Files"/>.</summary>
-    public long MetricsBytes => _written.Count * _overheadBytes;
+    /// <summary>With less memory, a buffer's columns would leave no room for its rows.</summary>
+    public long HeldBytesMin => 4 * _overheadBytes;
 
     /// <summary>The data in the fullest buffer.</summary>
     public long LargestBytes { get; private set; }
@@ -43,20 +47,26 @@ internal sealed class PendingRows(
     public bool Fit(TableMetadata current) => current.Uuid == table.Uuid && current.Schema.Id == table.Schema.Id;
 
     /// <returns>Null, or why the record does not fit.</returns>
-    public string? Add(int partition, in RecordView record, ValueDecoder? decoder, ReadOnlySpan<byte> idHeader) =>
-        Envelope.IsTimestamp(record.TimestampMs)
-            ? Write(partition, record, decoder, idHeader, reason: null)
-            : $"the timestamp {record.TimestampMs} is outside the years 1 to 9999";
+    public string? Add(int partition, in RecordView record, in RowBinding binding)
+    {
+        var rows = BufferOf(table.Partitioning.PartitionOf(Envelope.MicrosOf(record)));
+        var capacityBytes = rows.CapacityBytes;
+        var failure = _envelope.Add(partition, record, binding, rows);
+        FilesCount += failure is null && rows.RowCount == 1 ? 1 : 0;
+        HeldBytes += rows.CapacityBytes - capacityBytes;
+        LargestBytes = Math.Max(LargestBytes, rows.SizeBytes);
+        return failure;
+    }
 
     public void AddRejected(int partition, in RecordView record, string reason)
     {
-        if (Write(partition, record, null, default, reason) is null)
+        if (Add(partition, record, Because(reason)) is null)
         {
             return;
         }
 
         var bare = record with { HeaderCount = 0, HeaderBytes = default };
-        if (Write(partition, bare, null, default, $"{reason}; its headers are too large to keep") is { } failure)
+        if (Add(partition, bare, Because($"{reason}; its headers are too large to keep")) is { } failure)
         {
             throw new InvalidDataException($"the table at {table.Location} takes no rows: {failure}");
         }
@@ -108,45 +118,10 @@ internal sealed class PendingRows(
     {
         Invariant.Check(FilesCount == _written.Count, "no buffered row outlives its commit");
         _written.Clear();
-        FilesCount = 0;
+        (FilesCount, _metricsBytes) = (0, 0);
     }
 
-    private string? Write(
-        int partition, in RecordView record, ValueDecoder? decoder, ReadOnlySpan<byte> idHeader, string? reason)
-    {
-        var rows = BufferOf(table.Partitioning.PartitionOf(Envelope.MicrosOf(record)));
-        var capacityBytes = rows.CapacityBytes;
-        string? failure;
-        rows.BeginRow();
-        try
-        {
-            _envelope.Write(partition, record, rows);
-            if (reason is not null)
-            {
-                _envelope.WriteReason(reason, rows);
-            }
-
-            failure = decoder?.Write(record.Value, idHeader, rows);
-            if (failure is null)
-            {
-                rows.EndRow();
-                FilesCount += rows.RowCount == 1 ? 1 : 0;
-            }
-        }
-        catch (InvalidDataException e)
-        {
-            failure = e.Message;
-        }
-
-        if (failure is not null)
-        {
-            rows.RollbackRow();
-        }
-
-        HeldBytes += rows.CapacityBytes - capacityBytes;
-        LargestBytes = Math.Max(LargestBytes, rows.SizeBytes);
-        return failure;
-    }
+    private static RowBinding Because(string reason) => new(default, new Binding(null, reason));
 
     private RowBuffer BufferOf(int timePartition)
     {
@@ -169,7 +144,13 @@ internal sealed class PendingRows(
         var parquet = await ParquetFile.WriteAsync(rows, cancellationToken);
         var path = TablePaths.NewDataFile(table, timePartition, time.GetUtcNow());
         await files.WriteAsync(path, parquet.Bytes, cancellationToken);
-        _written.Add(new DataFile(path, timePartition, parquet.RowCount, parquet.Bytes.Length, parquet.Columns));
+
+        // Bounds only let queries skip files, so they are not worth an early commit. A merge brings them back.
+        var columns = _metricsBytes <= memory.MetricsBytes
+            ? parquet.Columns
+            : [.. parquet.Columns.Take(FirstColumnsCount)];
+        _metricsBytes += columns.Count * ColumnOverheadBytes;
+        _written.Add(new DataFile(path, timePartition, parquet.RowCount, parquet.Bytes.Length, columns));
         rows.Clear();
     }
 

@@ -1,10 +1,8 @@
-using System.Text;
-using FastLog.Iceberg.Catalogs;
 using FastLog.Iceberg.Columns;
+using FastLog.Iceberg.Format;
+using FastLog.Iceberg.Rows;
 using FastLog.Iceberg.Upkeep;
-using FastLog.Iceberg.Values;
 using FastLog.Records;
-using FastLog.Schemas;
 
 namespace FastLog.Iceberg.Writing;
 
@@ -15,27 +13,25 @@ namespace FastLog.Iceberg.Writing;
 /// </summary>
 internal sealed class TableAppender
 {
-    private const int BindingsMax = 256;
-
     // A slow store must take all files of a commit before the first is too old.
     private const int FilesMax = 1_024;
 
     // The outbox is a property, and catalogs limit its size.
     private const int RejectedFilesMax = 32;
 
-    private static readonly byte[] IdHeaderKey = Encoding.UTF8.GetBytes(WireFormat.ValueHeader);
-
     private readonly TableContext _context;
-    private readonly Dictionary<ValueShape, Binding> _bindings = [];
+    private readonly RecordBinder _binder;
     private PendingRows _rows;
     private PendingRows _rejected;
-    private (byte[] Value, byte[] IdHeader)? _unbound;
 
     public TableAppender(TableContext context, TablePair tables)
     {
-        (_context, Tables) = (context, tables);
+        (_context, Tables, Memory) = (context, tables, new MemoryShare(context.Memory, context.Definition.Name));
         (_rows, _rejected) = (NewRows(), NewRejected());
+        _binder = new RecordBinder(
+            context.Definition, tables.Main, context.Lake.Limits.IsLowerCase, context.Registry, context.Time);
         Advance = new Advance(tables.Progress);
+        UpdateShare();
     }
 
     public TablePair Tables { get; }
@@ -46,32 +42,34 @@ internal sealed class TableAppender
     public bool HasAgingFiles =>
         _rows.FilesAge > TableUpkeep.UncommittedAgeMax / 2 || _rejected.FilesAge > TableUpkeep.UncommittedAgeMax / 2;
 
-    private MemoryShare Memory => _context.Memory;
+    public long HeldBytes => _rows.HeldBytes + _rejected.HeldBytes;
 
-    private bool HoldsTooMuch => _rows.HeldBytes + _rejected.HeldBytes > Memory.BuffersBytes;
+    private MemoryShare Memory { get; }
 
-    private bool HasTooManyFiles => _rows.FilesCount >= FilesMax || _rejected.FilesCount >= RejectedFilesMax
-        || _rows.MetricsBytes > Memory.MetricsBytes;
+    private bool HoldsTooMuch => HeldBytes > Memory.BuffersBytes;
+
+    private bool HasTooManyFiles => _rows.FilesCount >= FilesMax || _rejected.FilesCount >= RejectedFilesMax;
 
     /// <summary>Adds a row to one of the tables. False if <see cref="PrepareAsync"/> must come first.</summary>
     public bool TryAppend(int partition, int leaderEpoch, in RecordView record)
     {
         Invariant.Check(record.Offset >= Advance.PositionOf(partition).Offset, "no record is appended twice");
+        if (Memory.IsOutdated(HeldBytes))
+        {
+            UpdateShare();
+        }
+
         if (HoldsTooMuch || HasTooManyFiles || Math.Max(_rows.LargestBytes, _rejected.LargestBytes) > Memory.FileBytes)
         {
             return false;
         }
 
-        Binding binding = default;
-        var idHeader = IdHeaderOf(record);
-        if (_context.Schemas is { } schemas && !record.ValueIsNull
-            && !(schemas.Find(record.Value, idHeader) is { } shape && TryBind(shape, out binding)))
+        if (!_binder.TryBind(record, out var binding))
         {
-            _unbound = (record.Value.ToArray(), idHeader.ToArray());
             return false;
         }
 
-        if ((binding.Reason ?? _rows.Add(partition, record, binding.Decoder, idHeader)) is { } reason)
+        if ((binding.Reason ?? _rows.Add(partition, record, binding)) is { } reason)
         {
             _rejected.AddRejected(partition, record, reason);
             Advance.Rejected++;
@@ -85,9 +83,26 @@ internal sealed class TableAppender
         return true;
     }
 
-    /// <summary>Frees memory, or finds the schema of the record that was refused and gives it its columns.</summary>
+    /// <inheritdoc cref="IPartBinder.LookAhead"/>
+    public bool LookAhead(in RecordView record) => _binder.LookAhead(record);
+
+    /// <summary>Frees memory, or gives the record that was refused its columns.</summary>
     public async Task PrepareAsync(CancellationToken cancellationToken)
     {
+        await KeepToShareAsync(cancellationToken);
+        if (HasTooManyFiles)
+        {
+            await CommitAsync(cancellationToken);
+        }
+
+        await _binder.PrepareAsync(decide => EvolveAsync(decide, cancellationToken), cancellationToken);
+    }
+
+    /// <summary>Turns buffers into files if they are full, or other tables need the memory. Moves no position.
+    /// </summary>
+    public async Task KeepToShareAsync(CancellationToken cancellationToken)
+    {
+        UpdateShare();
         await _rows.FlushAsync(Memory.FileBytes, cancellationToken);
         await _rejected.FlushAsync(Memory.FileBytes, cancellationToken);
         if (HoldsTooMuch)
@@ -95,17 +110,7 @@ internal sealed class TableAppender
             // Freeing more than is needed keeps scattered timestamps from interrupting at every record.
             await _rejected.ShrinkAsync(Memory.BuffersBytes / 4, cancellationToken);
             await _rows.ShrinkAsync((Memory.BuffersBytes * 3 / 4) - _rejected.HeldBytes, cancellationToken);
-        }
-
-        if (HasTooManyFiles)
-        {
-            await CommitAsync(cancellationToken);
-        }
-
-        if (_unbound is var (value, idHeader))
-        {
-            await BindAsync(await _context.Schemas!.FindAsync(value, idHeader, cancellationToken), cancellationToken);
-            _unbound = null;
+            UpdateShare();
         }
     }
 
@@ -126,82 +131,15 @@ internal sealed class TableAppender
         Restart();
     }
 
-    private static ReadOnlySpan<byte> IdHeaderOf(scoped in RecordView record)
+    private async Task<string?> EvolveAsync(Func<TableMetadata, Evolution> decide, CancellationToken cancellationToken)
     {
-        ReadOnlySpan<byte> last = default;
-        foreach (var header in record.Headers)
-        {
-            if (header.Key.SequenceEqual(IdHeaderKey))
-            {
-                last = header.Value;
-            }
-        }
-
-        return last;
-    }
-
-    /// <summary>False if the table lacks columns for the shape.</summary>
-    private bool TryBind(ValueShape shape, out Binding binding)
-    {
-        if (shape.Reason is not null)
-        {
-            binding = new Binding(null, shape.Reason);
-            return true;
-        }
-
-        if (_bindings.TryGetValue(shape, out binding))
-        {
-            return true;
-        }
-
-        var table = Tables.Main;
-        var evolution = SchemaEvolution.Evolve(table.Schema, table.LastColumnId, shape.Columns);
-        if (evolution is Evolution.Changed || !_rows.Fit(table))
-        {
-            return false;
-        }
-
-        binding = evolution is Evolution.Refused refused
-            ? new Binding(null, refused.Reason)
-            : new Binding(shape.Bind(table.Schema), null);
-        Remember(shape, binding);
-        return true;
-    }
-
-    private void Remember(ValueShape shape, Binding binding)
-    {
-        if (_bindings.Count >= BindingsMax)
-        {
-            _bindings.Clear();
-        }
-
-        _bindings[shape] = binding;
-    }
-
-    private async Task BindAsync(ValueShape shape, CancellationToken cancellationToken)
-    {
-        if (TryBind(shape, out _))
-        {
-            return;
-        }
-
         await CommitAsync(cancellationToken);
-        try
-        {
-            await Tables.EvolveAsync(shape.Columns, cancellationToken);
-            Restart();
-        }
-        catch (CommitRefusedException e)
-        {
-            Restart();
-            Remember(shape, new Binding(null, $"The catalog refuses the columns of this schema. {e.Message}"));
-        }
-
-        if (!TryBind(shape, out _))
-        {
-            throw new IOException("the catalog has not kept the columns that a record's schema needs");
-        }
+        var refusal = await Tables.EvolveAsync(decide, cancellationToken);
+        Restart();
+        return refusal;
     }
+
+    private void UpdateShare() => Memory.Update(HeldBytes, _rows.HeldBytesMin);
 
     private void Restart()
     {
@@ -211,20 +149,20 @@ internal sealed class TableAppender
         if (!_rows.Fit(Tables.Main))
         {
             _rows = NewRows();
-            _bindings.Clear();
+            _binder.Follow(Tables.Main);
         }
 
         if (!_rejected.Fit(Tables.Rejected))
         {
             _rejected = NewRejected();
         }
+
+        UpdateShare();
     }
 
     private PendingRows NewRows() =>
-        new(Tables.Main, _context.RowKind, Tables.Progress.TopicId, _context.Lake.Files, _context.Time);
+        new(Tables.Main, _context.RowKind, Tables.Progress.TopicId, Memory, _context.Lake.Files, _context.Time);
 
     private PendingRows NewRejected() =>
-        new(Tables.Rejected, RowKind.Rejected, Tables.Progress.TopicId, _context.Lake.Files, _context.Time);
-
-    private readonly record struct Binding(ValueDecoder? Decoder, string? Reason);
+        new(Tables.Rejected, RowKind.Rejected, Tables.Progress.TopicId, Memory, _context.Lake.Files, _context.Time);
 }

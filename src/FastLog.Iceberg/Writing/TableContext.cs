@@ -1,20 +1,20 @@
 using FastLog.Iceberg.Catalogs;
+using FastLog.Iceberg.Rows;
 using FastLog.Iceberg.State;
-using FastLog.Iceberg.Values;
+using FastLog.Schemas.Rest;
 
 namespace FastLog.Iceberg.Writing;
 
-/// <summary>What the parts of one table's writer work with. Only typed values have <paramref name="Schemas"/>.
-/// </summary>
+/// <summary>What the parts of one table's writer work with.</summary>
 internal sealed record TableContext(
     TableDefinition Definition,
     Lake Lake,
-    ValueSchemas? Schemas,
-    MemoryShare Memory,
+    SchemaRegistryClient? Registry,
+    WorkerMemory Memory,
     TableMetrics Metrics,
     TimeProvider Time)
 {
-    public RowKind RowKind => Definition.Values == ValueMode.Schema ? RowKind.Typed : RowKind.Bytes;
+    public RowKind RowKind => RowKind.Of(Definition);
 
     public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 }

@@ -1,6 +1,7 @@
 using FastLog.Iceberg.Catalogs;
 using FastLog.Iceberg.Columns;
 using FastLog.Iceberg.Format;
+using FastLog.Iceberg.Rows;
 using FastLog.Iceberg.Snapshots;
 using FastLog.Iceberg.State;
 using FastLog.Iceberg.Upkeep;
@@ -48,7 +49,16 @@ internal sealed class TablePair
         var main = await OpenOneAsync(definition.Name, context.RowKind);
         var pair = new TablePair(context, main, await OpenOneAsync(definition.RejectedName, RowKind.Rejected), source);
         await pair.UntilUncontestedAsync(() => pair.FollowAsync(source, cancellationToken));
+        if (definition.Values == ValueMode.Schema && AddLabels(pair.Main) is Evolution.Changed)
+        {
+            // A table that cannot take them goes on without.
+            await pair.EvolveAsync(AddLabels, cancellationToken);
+        }
+
         return pair;
+
+        static Evolution AddLabels(TableMetadata table) =>
+            SchemaEvolution.Evolve(table.Schema, table.LastColumnId, Envelope.Labels);
 
         async Task<TableMetadata> OpenOneAsync(string name, RowKind kind)
         {
@@ -56,11 +66,14 @@ internal sealed class TablePair
                 name, Envelope.TableOf(kind, definition.Topic, definition.Partitioning), cancellationToken);
 
             // Nothing may be committed to a table of other columns, or to one that another topic's ACLs protect.
+            var stored = TableLayout.Of(table, definition.Topic);
+            if (stored != TableLayout.Of(definition.Topic, kind.Keys, kind.Values, table.Partitioning.Grain))
+            {
+                throw new InvalidDataException($"a table of this name holds {stored}: choose another name");
+            }
+
             _ = new Envelope(table, kind, source.TopicId);
-            var topic = table.Properties.GetValueOrDefault(Envelope.TopicProperty, definition.Topic);
-            return topic == definition.Topic
-                ? table
-                : throw new InvalidDataException($"a table of this name holds topic {topic}: choose another name");
+            return table;
         }
     }
 
@@ -72,7 +85,9 @@ internal sealed class TablePair
         {
             Take(await LoadAsync(Definition.Name, cancellationToken));
             await DeliverOutboxAsync(cancellationToken);
-            if (rejected.Files.Count > 0)
+
+            // Loading also shows when the second table's metadata has shrunk.
+            if (rejected.Files.Count > 0 || _context.Lake.Limits.IsNear(Rejected.SizeBytes))
             {
                 Rejected = await LoadAsync(Definition.RejectedName, cancellationToken);
             }
@@ -95,32 +110,29 @@ internal sealed class TablePair
             return true;
         });
 
-    /// <summary>Gives the table these columns. False if it has them by now, or cannot take them.</summary>
-    /// <exception cref="CommitRefusedException">The catalog does not allow them.</exception>
-    public Task<bool> EvolveAsync(StructType wanted, CancellationToken cancellationToken) =>
-        UntilUncontestedAsync(async () =>
+    /// <summary>Gives the table the columns that a function of its newest version decides on.</summary>
+    /// <returns>Null, or why the catalog does not allow them.</returns>
+    public Task<string?> EvolveAsync(Func<TableMetadata, Evolution> decide, CancellationToken cancellationToken) =>
+        UntilUncontestedAsync<string?>(async () =>
         {
             Take(await LoadAsync(Definition.Name, cancellationToken));
-            if (SchemaEvolution.Evolve(Main.Schema, Main.LastColumnId, wanted) is not Evolution.Changed changed)
+            if (decide(Main) is not Evolution.Changed changed)
             {
-                return false;
+                return null;
             }
 
             var change = TableChange.Of(Main).WithSchema(Main, changed.Columns);
             try
             {
                 Take(await Catalog.CommitAsync(Definition.Name, change, cancellationToken));
-                return true;
+                return null;
             }
-            catch (CommitRefusedException)
+            catch (CommitRefusedException e)
             {
                 // A rejection is final, so it must not come from a lost race that the catalog calls a bad request.
-                if (change.FindConflict(await LoadAsync(Definition.Name, cancellationToken)) is { } conflict)
-                {
-                    throw new CommitConflictException(conflict);
-                }
-
-                throw;
+                return change.FindConflict(await LoadAsync(Definition.Name, cancellationToken)) is { } conflict
+                    ? throw new CommitConflictException(conflict)
+                    : e.Message;
             }
         });
 
@@ -204,7 +216,7 @@ internal sealed class TablePair
     }
 
     /// <summary>A conflict means that another writer has got on, so the next attempt needs no pause.</summary>
-    private async Task<bool> UntilUncontestedAsync(Func<Task<bool>> attempt)
+    private async Task<T> UntilUncontestedAsync<T>(Func<Task<T>> attempt)
     {
         for (var attempts = 1; ; attempts++)
         {

@@ -38,6 +38,9 @@ internal sealed record TableProgress(string ClusterId, string Topic, string Topi
 
     public long Rejected { get; init; }
 
+    /// <summary>The share of rejections among the last records. Earlier releases leave it out.</summary>
+    public double? RejectedShare { get; init; }
+
     /// <summary>What the records took in the log.</summary>
     public long ReadBytes { get; init; }
 

@@ -3,7 +3,7 @@ using System.Diagnostics.Metrics;
 using FastLog.Client;
 using FastLog.Iceberg.Catalogs;
 using FastLog.Iceberg.State;
-using FastLog.Iceberg.Values;
+using FastLog.Iceberg.Upkeep;
 using FastLog.Schemas.Rest;
 using Microsoft.Extensions.Logging;
 
@@ -30,7 +30,8 @@ internal sealed class TableWorker(
 
     private readonly ConcurrentDictionary<string, TableWriter> _writers = new();
     private readonly ConcurrentDictionary<string, string> _failures = new();
-    private readonly MemoryShare _memory = new(limits.MemoryBytes);
+    private readonly WorkerMemory _memory = new(limits.MemoryBytes);
+    private volatile LedgerState _state = LedgerState.Empty;
 
     /// <summary>What is wrong, as sentences for a node's health.</summary>
     public IReadOnlyList<string> Problems =>
@@ -52,6 +53,7 @@ internal sealed class TableWorker(
         await Task.WhenAll(
             RepeatAsync($"use {TableLedger.Topic}", LedgerInterval, () => FollowLedgerAsync(Start, stopping), stopping),
             RepeatAsync("measure their lag", BacklogInterval, () => MeasureBacklogsAsync(stopping), stopping),
+            RepeatAsync("delete dropped tables", LedgerInterval, () => DeleteDroppedAsync(stopping), stopping),
             RepeatAsync("run upkeep", UpkeepInterval, () => threads.RunAsync(() => KeepUpAsync(stopping)), stopping));
 
         var stopped = await StopAsync(_ => true);
@@ -61,10 +63,7 @@ internal sealed class TableWorker(
 
         TableWriter Start(TableDefinition table)
         {
-            var schemas = table.Values == ValueMode.Schema && registry is not null
-                ? new ValueSchemas(registry, table.Topic, Time)
-                : null;
-            var context = new TableContext(table, lake, schemas, _memory, metrics, Time);
+            var context = new TableContext(table, lake, registry, _memory, metrics, Time);
             return new TableWriter(name, context, client, admin, threads);
         }
     }
@@ -72,6 +71,7 @@ internal sealed class TableWorker(
     private static bool IsNews(WriterStatus status, WriterStatus? stored) =>
         stored is null || stored.IsStopped || stored.Error != status.Error
         || stored.Progress?.CommittedMs != status.Progress?.CommittedMs
+        || !stored.Warnings.SequenceEqual(status.Warnings)
         || Math.Abs(status.UpdatedMs - stored.UpdatedMs) >= WriterStatus.HeartbeatMs;
 
     private IEnumerable<WriterCondition> Conditions() =>
@@ -102,7 +102,7 @@ internal sealed class TableWorker(
 
     private async Task FollowLedgerAsync(Func<TableDefinition, TableWriter> start, CancellationToken stopping)
     {
-        var state = await ledger.ReadAsync(stopping);
+        var state = _state = await ledger.ReadAsync(stopping);
         var wanted = state.Definitions.Values.Where(table => !table.IsPaused).ToHashSet();
         var stopped = await StopAsync(table => !wanted.Contains(table));
         _memory.DivideAmong(wanted.Count);
@@ -152,13 +152,17 @@ internal sealed class TableWorker(
         return stopped;
     }
 
+    private Task DeleteDroppedAsync(CancellationToken stopping) => lake.Own is { } catalog
+        ? new DroppedTables(ledger, catalog, lake.Files, Time).DeleteAsync(_state, stopping)
+        : Task.CompletedTask;
+
     private Task MeasureBacklogsAsync(CancellationToken stopping) =>
         Task.WhenAll(_writers.Values.Select(writer => writer.MeasureBacklogAsync(stopping)));
 
-    /// <summary>One table at a time, since a merge needs memory. A REST catalog's tables are its owner's.</summary>
+    /// <summary>One table at a time, since a merge needs memory.</summary>
     private async Task KeepUpAsync(CancellationToken stopping)
     {
-        for (var hasMore = lake.Own is not null; hasMore;)
+        for (var hasMore = true; hasMore;)
         {
             hasMore = false;
             foreach (var writer in _writers.Values)

@@ -48,6 +48,8 @@ internal sealed class TableWriter : IAsyncDisposable
         Location = Condition.Location,
         Progress = Condition.Progress,
         Error = Condition.Error,
+        Partitioning = Condition.Partitioning?.Grain,
+        Warnings = [.. Condition.Warnings],
     };
 
     /// <summary>One step of upkeep, if this writer has the first partition. True if there is more to do.</summary>
@@ -56,10 +58,18 @@ internal sealed class TableWriter : IAsyncDisposable
         try
         {
             var hasMore = false;
-            if (Condition.Partitions.Any(name => name.Partition == 0))
+            var (lake, isFirst) = (_context.Lake, Condition.Partitions.Any(name => name.Partition == 0));
+            if (isFirst && lake.Limits.IsPressing(Condition.MetadataBytes))
+            {
+                await MetadataRelief.RunAsync(lake, Definition.Name, cancellationToken);
+                await MetadataRelief.RunAsync(lake, Definition.RejectedName, cancellationToken);
+            }
+
+            // All other upkeep of a REST catalog's tables is their owner's.
+            if (isFirst && lake.Own is not null)
             {
                 hasMore = await _mainUpkeep.RunAsync(Definition.Name, [], cancellationToken);
-                if (await _context.Lake.Catalog.LoadAsync(Definition.Name, cancellationToken) is { } main)
+                if (await lake.Catalog.LoadAsync(Definition.Name, cancellationToken) is { } main)
                 {
                     var pending = Outbox.Of(main)?.Files.Select(file => file.Path).ToList() ?? [];
                     hasMore |= await _rejectedUpkeep.RunAsync(Definition.RejectedName, pending, cancellationToken);
@@ -114,11 +124,6 @@ internal sealed class TableWriter : IAsyncDisposable
 
     private async Task OpenAndWriteAsync(CancellationToken stopping)
     {
-        if (_context is { RowKind: RowKind.Typed, Schemas: null })
-        {
-            throw new InvalidDataException("typed values need a schema registry: set iceberg.schema.registry.url");
-        }
-
         var cluster = await _admin.DescribeClusterAsync(stopping);
         var topic = await _admin.DescribeTopicAsync(Definition.Topic, stopping);
         var source = new TableProgress(cluster.ClusterId ?? "", topic.Name, UuidText.Format(topic.Id))
@@ -128,7 +133,7 @@ internal sealed class TableWriter : IAsyncDisposable
         _start = _start is { } earlier && earlier.TopicId == source.TopicId ? earlier : source;
         var tables = await TablePair.OpenAsync(_context, _start, stopping);
         _start = null;
-        (Condition.Location, Condition.Progress) = (tables.Main.Location, tables.Progress);
+        Condition.See(tables);
         _client.Logger.LogInformation(
             "table {Table}: writing topic {Topic} to {Location}", Definition.Name, topic.Name, tables.Main.Location);
 

@@ -26,6 +26,9 @@ internal sealed class TopicFeed(
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LastCommitTimeMax = TimeSpan.FromSeconds(5);
 
+    // How soon a table without new records gives memory to those that have some.
+    private static readonly TimeSpan ShareInterval = TimeSpan.FromSeconds(1);
+
     private readonly TimeSpan _interval = TimeSpan.FromMilliseconds(context.Definition.CommitIntervalMs);
     private readonly Guid _topicId = UuidText.Parse(appender.Tables.Progress.TopicId);
     private readonly HashSet<TopicAndPartition> _damaged = [];
@@ -44,6 +47,8 @@ internal sealed class TopicFeed(
 
     private TimeSpan UntilCommit => Interval - context.Time.GetElapsedTime(_committedAt);
 
+    private TimeSpan ReadTimeMax => appender.HeldBytes > 0 ? ShareInterval : CheckInterval;
+
     private ILogger Logger => consumer.Options.Logger;
 
     /// <summary>Ends only with an exception: it was stopped, or table and topic must be opened again.</summary>
@@ -55,7 +60,8 @@ internal sealed class TopicFeed(
             while (true)
             {
                 var left = UntilCommit;
-                await ReadForAsync(Min(left > TimeSpan.Zero ? left : Interval, CheckInterval));
+                await ReadForAsync(Min(left > TimeSpan.Zero ? left : Interval, ReadTimeMax));
+                await RetryAsync(appender.KeepToShareAsync);
                 var isCheckDue = context.Time.GetElapsedTime(_checkedAt) >= CheckInterval;
                 if (HasRecords ? UntilCommit <= TimeSpan.Zero || appender.HasAgingFiles : isCheckDue)
                 {
@@ -84,6 +90,7 @@ internal sealed class TopicFeed(
         finally
         {
             _hasEnded = true;
+            context.Memory.Hold(context.Definition.Name, 0);
             (condition.Progress, condition.Partitions) = (appender.Tables.Progress, []);
         }
     }
@@ -110,7 +117,7 @@ internal sealed class TopicFeed(
         // Timers round down to milliseconds.
         using var due = new CancellationTokenSource(duration + TimeSpan.FromMilliseconds(1), context.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(due.Token, stopping);
-        while (true)
+        while (duration <= ReadTimeMax)
         {
             try
             {
@@ -178,6 +185,7 @@ internal sealed class TopicFeed(
             var record = records.Current;
             if (record.Offset >= offset && !appender.TryAppend(partition, records.LeaderEpoch, record))
             {
+                LookAhead(ref records);
                 return false;
             }
         }
@@ -186,6 +194,21 @@ internal sealed class TopicFeed(
         appender.Advance.Reached[partition] = new Position(fetched.NextOffset, fetched.LeaderEpoch);
         appender.Advance.ReadBytes += fetched.SizeInBytes;
         return true;
+    }
+
+    private void LookAhead(ref FetchedRecords.RecordsEnumerator records)
+    {
+        try
+        {
+            for (var wantsMore = true; wantsMore;)
+            {
+                wantsMore = records.MoveNext() && appender.LookAhead(records.Current);
+            }
+        }
+        catch (KafkaException e) when (e.ErrorCode == ErrorCode.CorruptMessage)
+        {
+            // The records before a damaged batch are appended first.
+        }
     }
 
     /// <summary>Moves the partitions whose positions are no longer in their logs, and records the gaps.</summary>
@@ -293,7 +316,7 @@ internal sealed class TopicFeed(
             try
             {
                 await step(stopping);
-                condition.Progress = appender.Tables.Progress;
+                condition.See(appender.Tables);
                 if (hasFailed)
                 {
                     condition.Recover(WriterActivity.Writing);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using FastLog.Client;
+using FastLog.Iceberg.Format;
 using FastLog.Iceberg.Status;
 using FastLog.Schemas.Rest;
 using Microsoft.Extensions.Logging;
@@ -26,7 +27,13 @@ internal sealed class WriterCondition(TableContext context, ILogger logger)
 
     public string Table => context.Definition.Name;
 
-    public string? Location { get; set; }
+    public string? Location { get; private set; }
+
+    public TimePartitioning? Partitioning { get; private set; }
+
+    /// <summary>The size of the table's metadata in a REST catalog, or that of its rejected records if larger.
+    /// </summary>
+    public long MetadataBytes { get; private set; }
 
     public TableProgress? Progress { get; set; }
 
@@ -39,8 +46,31 @@ internal sealed class WriterCondition(TableContext context, ILogger logger)
 
     public int GapsCount => TableReport.Recent(Progress?.Gaps ?? [], context.NowMs).Count;
 
-    public IEnumerable<string> Problems =>
-        TableReport.ProblemsOf(Error, Progress?.Gaps ?? [], Backlog?.RetentionWarning, context.NowMs);
+    /// <summary>What a report cannot see without this writer.</summary>
+    public IEnumerable<string> Warnings => new[]
+    {
+        // An error explains the lag better.
+        _errors.ContainsKey(WriterActivity.Writing) || _errors.ContainsKey(WriterActivity.Reading)
+            ? null
+            : Backlog?.History.WarningFor(context.Definition.CommitIntervalMs),
+        context.Lake.Limits.WarningAt(MetadataBytes),
+        Partitioning is { } stored && stored.Grain != context.Definition.Partitioning
+            ? $"the stored table stays partitioned by {stored.Transform}: run 'table delete', and create it with "
+                + $"--partition-by {stored.Transform} or another --name"
+            : null,
+    }.OfType<string>();
+
+    public IEnumerable<string> Problems => TableReport.ProblemsOf(
+        Error,
+        Progress?.Gaps ?? [],
+        [Backlog?.RetentionWarning, Rejections.WarningOf(Progress, context.Definition.RejectedName), .. Warnings],
+        context.NowMs);
+
+    public void See(TablePair tables)
+    {
+        MetadataBytes = Math.Max(tables.Main.SizeBytes, tables.Rejected.SizeBytes);
+        (Location, Partitioning, Progress) = (tables.Main.Location, tables.Main.Partitioning, tables.Progress);
+    }
 
     public void Fail(WriterActivity activity, Exception failure)
     {

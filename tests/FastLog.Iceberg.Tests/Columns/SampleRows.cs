@@ -142,7 +142,9 @@ internal static class SampleRows
         return type.Kind switch
         {
             PrimitiveKind.Boolean => bytes[0] < 128,
-            PrimitiveKind.Int or PrimitiveKind.Date => BitConverter.ToInt32(bytes),
+            PrimitiveKind.Int => BitConverter.ToInt32(bytes),
+            PrimitiveKind.Date => BitConverter.ToInt32(bytes) >> 12,
+            PrimitiveKind.Timestamp or PrimitiveKind.TimestampTz => BitConverter.ToInt64(bytes) >> 8,
             PrimitiveKind.Float => BitConverter.ToSingle(bytes),
             PrimitiveKind.Double => BitConverter.ToDouble(bytes),
             PrimitiveKind.Decimal => (Int128)(new BigInteger(bytes) % BigInteger.Pow(10, type.Precision)),

@@ -23,7 +23,7 @@ public sealed class SchemaEvolutionTests
         Check(PrimitiveType.Int, PrimitiveType.Long);
         Check(ListOf(PrimitiveType.Float), ListOf(PrimitiveType.Double));
         Check(PrimitiveType.Decimal(5, 2), PrimitiveType.Decimal(20, 2));
-        Assert.IsType<Evolution.Same>(Change(PrimitiveType.String, PrimitiveType.Binary));
+        Assert.IsType<Evolution.Same>(Change(PrimitiveType.Binary, PrimitiveType.String));
 
         static void Check(IcebergType narrow, IcebergType wide)
         {
@@ -34,16 +34,88 @@ public sealed class SchemaEvolutionTests
     }
 
     [Fact]
-    public void Other_changes_of_type_are_refused()
+    public void Any_other_type_gets_a_column_beside_the_first()
     {
         var (narrow, wide) = (PrimitiveType.Int, PrimitiveType.Long);
+        Check(ListOf(wide), ListOf(PrimitiveType.Double), "list");
+        Check(PrimitiveType.Decimal(5, 2), PrimitiveType.Decimal(6, 3), "decimal");
+        Check(PrimitiveType.Timestamp, PrimitiveType.TimestampTz, "timestamptz");
+        Check(PrimitiveType.String, PrimitiveType.Binary, "binary");
+        Check(narrow, ListOf(narrow), "list");
+        Check(MapOf(narrow, wide), MapOf(wide, wide), "map");
+
+        static void Check(IcebergType from, IcebergType to, string kind) =>
+            Assert.Matches($@"^1 a, \d a_{kind}$", After([Optional("a", from)], [Optional("a", to)]));
+    }
+
+    [Fact]
+    public void A_table_of_an_earlier_release_keeps_bytes_in_their_column_of_text()
+    {
+        var table = SchemaOf(Optional("a", PrimitiveType.String));
+        var wanted = StructOf(Optional("a", PrimitiveType.Binary));
+
+        Assert.IsType<Evolution.Same>(SchemaEvolution.Evolve(table, 0, wanted, new(TextTakesBytes: true)));
+        Assert.Equal([0], ColumnMatching.Match(table.Root, wanted));
+    }
+
+    [Fact]
+    public void A_field_whose_name_went_to_another_keeps_its_column_in_either_order()
+    {
+        Field[] old = [Numbered("price", 2)], next = [Numbered("price_old", 2), Numbered("price", 3)];
+
+        Assert.Equal("1 price_old, 2 price", After(old, next));
+        Assert.Equal("1 price_old, 2 price", After(next, old));
+    }
+
+    [Fact]
+    public void Every_schema_gets_columns_of_its_types_whatever_came_before()
+    {
+        string[] names = ["a", "A", "b", "a.b", "a_b", "a_string", "a_2", "c, #d"];
+        IcebergType[] types = [PrimitiveType.Int, PrimitiveType.String, PrimitiveType.Double];
+        for (var seed = 0; seed < 200; seed++)
+        {
+            var (random, table, rules) = (new Random(seed), SchemaOf(), new ColumnRules(IsLowerCase: seed % 3 == 0));
+            for (var version = 0; version < 8; version++)
+            {
+                var wanted = StructOf([.. random.GetItems(names, 4).Distinct().Select(RandomField)]);
+                var evolution = SchemaEvolution.Evolve(table, 0, wanted, rules);
+                Assert.False(evolution is Evolution.Refused, $"seed {seed}: {evolution}");
+                table = evolution is Evolution.Changed changed ? new(0, changed.Columns) : table;
+
+                var columns = ColumnMatching.Match(table.Root, wanted).Distinct().Select(index => table.Fields[index]);
+                Assert.Equal(wanted.Fields.Select(field => field.Type), columns.Select(column => column.Type));
+                Assert.Distinct(table.Fields.Select(column => column.Name), StringComparer.OrdinalIgnoreCase);
+            }
+
+            Field RandomField(string name, int index)
+            {
+                var field = seed % 2 == 0 ? Numbered(name, index) : Named(name, random.GetItems(names, random.Next(2)));
+                return field with { Type = types[random.Next(types.Length)] };
+            }
+        }
+    }
+
+    [Fact]
+    public void No_name_collides_with_a_path_or_with_the_short_names_of_the_Java_library()
+    {
+        var prices = Optional("m", MapOf(PrimitiveType.String, StructOf(Named("Value"), Named("key"))));
+        var table = Apply(SchemaOf(), [prices, Optional("l", ListOf(StructOf(Named("Element")))), Named("m.key")]);
+
         Assert.Equal(
-            new Evolution.Refused("The column 'a.element' cannot change from long to double."),
-            Change(ListOf(wide), ListOf(PrimitiveType.Double)));
-        Assert.IsType<Evolution.Refused>(Change(PrimitiveType.Decimal(5, 2), PrimitiveType.Decimal(6, 3)));
-        Assert.IsType<Evolution.Refused>(Change(PrimitiveType.Timestamp, PrimitiveType.TimestampTz));
-        Assert.IsType<Evolution.Refused>(Change(narrow, ListOf(narrow)));
-        Assert.IsType<Evolution.Refused>(Change(MapOf(narrow, wide), MapOf(wide, wide)));
+            "m key value Value_4 key l element Element_8 m_key",
+            string.Join(' ', table.AllFields.Select(field => field.Name)));
+        Assert.IsType<Evolution.Same>(SchemaEvolution.Evolve(SchemaOf(prices), 0, StructOf(prices)));
+    }
+
+    [Fact]
+    public void A_column_in_lower_case_stays_with_its_own_field()
+    {
+        var (rules, both) = (new ColumnRules(IsLowerCase: true), StructOf(Named("userid"), Named("userId")));
+        var first = (Evolution.Changed)SchemaEvolution.Evolve(SchemaOf(), 0, StructOf(Named("userId")), rules);
+        var second = (Evolution.Changed)SchemaEvolution.Evolve(new(1, first.Columns), 0, both, rules);
+
+        Assert.Equal(["userid", "userid_2"], second.Columns.Fields.Select(column => column.Name));
+        Assert.Equal([1, 0], ColumnMatching.Match(second.Columns, both));
     }
 
     [Fact]
@@ -51,7 +123,7 @@ public sealed class SchemaEvolutionTests
     {
         var table = SchemaOf(Optional("a", StructOf(Named("b"))));
         Field[] many = [.. Enumerable.Range(0, SchemaEvolution.LeavesMax).Select(index => Named($"f{index}"))];
-        Field[][] cases = [[Named("a.b")], [Named("")], [Optional("c", StructOf())], many];
+        Field[][] cases = [[Named("")], [Optional("c", StructOf())], many];
         Assert.All(cases, next => Assert.IsType<Evolution.Refused>(SchemaEvolution.Evolve(table, 0, StructOf(next))));
     }
 

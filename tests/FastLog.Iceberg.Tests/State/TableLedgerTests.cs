@@ -30,6 +30,22 @@ public sealed class TableLedgerTests
             Orders with { Values = ValueMode.Schema, Partitioning = TimeGrain.Hour }, state.Definitions["orders"]);
     }
 
+    [Fact]
+    public void Only_a_definition_whose_options_an_earlier_release_would_ignore_has_a_later_format()
+    {
+        var typed = Orders with { Values = ValueMode.Schema };
+        TableDefinition[] tables =
+        [
+            Orders, typed, Orders with { Values = ValueMode.Json }, Orders with { Keys = ValueMode.Text },
+            typed with { ValueSchema = new(Schemas.SchemaType.Json) { Subject = "s" } },
+        ];
+
+        var records = Array.ConvertAll(tables, LedgerRecord.Of);
+
+        Assert.Equal([false, false, true, true, true], records.Select(record => record.HasLaterFormat));
+        Assert.Equal(tables, records.Select(record => LedgerState.Empty.Apply(record).Definitions["orders"]));
+    }
+
     [Theory]
     [InlineData("", "hello")]
     [InlineData("table/a", "")]
@@ -37,7 +53,7 @@ public sealed class TableLedgerTests
     [InlineData("table/a", """{"version":1,"value":{"name":"a"}}""")]
     [InlineData("table/a", """{"version":1,"value":{"name":"b","topic":"t"}}""")]
     [InlineData("table/a", """{"version":1,"value":{"name":"a","topic":"t","values":7}}""")]
-    [InlineData("table/a", """{"version":2,"value":{"name":"a","topic":"t"}}""")]
+    [InlineData("table/a", """{"version":3,"value":{"name":"a","topic":"t"}}""")]
     [InlineData("table/..", """{"version":1,"value":{"name":"..","topic":"t"}}""")]
     [InlineData("writer/a/w", """{"version":1,"value":null}""")]
     [InlineData("pointer/a/1/00000000000000000000000000000000", "{}")]

@@ -41,6 +41,41 @@ public sealed class TableReportTests
         Assert.True(At(WeekMs, status) is { Problems: [], Gaps: [_] });
     }
 
+    [Fact]
+    public void Only_the_last_records_decide_whether_most_are_rejected()
+    {
+        var broken = After(Progress with { Rows = 1_000_000 }, rows: 0, rejected: 600);
+
+        Assert.Contains("orders_rejected", Assert.Single(ProblemsAt(broken)));
+        Assert.Single(ProblemsAt(After(broken, rows: 1, rejected: 0)));
+        Assert.Empty(ProblemsAt(After(broken, rows: 500, rejected: 1)));
+        Assert.Single(ProblemsAt(Progress with { Rows = 0, Rejected = 50 }));
+
+        static TableProgress After(TableProgress start, int rows, int rejected) =>
+            new Advance(start) { Rows = rows, Rejected = rejected }.ApplyTo(start, 0)!;
+
+        static IReadOnlyList<string> ProblemsAt(TableProgress table) => At(0, First with { Progress = table }).Problems;
+    }
+
+    [Fact]
+    public void A_table_falls_behind_when_its_records_wait_long_and_not_when_they_are_many()
+    {
+        var history = LagHistory.Empty;
+
+        Assert.All(Enumerable.Range(1, 20), minute => Assert.Null(WarningAt(minute, writtenUntil: minute - 1)));
+        Assert.All(Enumerable.Range(21, 7), minute => Assert.Null(WarningAt(minute, writtenUntil: 20)));
+        Assert.Contains("more than 7 minutes", WarningAt(28, writtenUntil: 20));
+        Assert.NotNull(WarningAt(29, writtenUntil: 21));
+        Assert.Null(WarningAt(30, writtenUntil: 28));
+
+        string? WarningAt(int minute, int writtenUntil)
+        {
+            Dictionary<int, (long, long)> lagging = new() { [0] = (writtenUntil * 1_000_000, minute * 1_000_000) };
+            history = history.After(lagging, minute * 60_000);
+            return history.WarningFor(Table.CommitIntervalMs);
+        }
+    }
+
     private static TableReport At(long nowMs, params WriterStatus[] statuses) =>
         TableReport.Of(Table, statuses, null, nowMs);
 }

@@ -21,7 +21,7 @@ internal sealed class DecodedTable
         }
 
         Schema = versions[^1];
-        Decoder = ValueShape.Of(Schema).Bind(table);
+        Decoder = ValueShape.Of(Schema).Bind(table.Root);
         Rows = new(table);
     }
 
@@ -49,7 +49,7 @@ internal sealed class DecodedTable
     public string? Add(byte[] value, byte[]? idHeader = null)
     {
         Rows.BeginRow();
-        var reason = Decoder.Write(value, idHeader, Rows);
+        var reason = Decoder.Write(value, idHeader, Rows.Root);
         if (reason is null)
         {
             Rows.EndRow();

@@ -62,6 +62,7 @@ public sealed class ProtobufValueTests
     [InlineData("string", "0A01FF", "UTF-8")]
     [InlineData("repeated fixed32", "0A03010203 0A00", "ends too early")]
     [InlineData("map<int32, int32>", "0A00 0A020800", "a key twice")]
+    [InlineData("google.protobuf.Timestamp", "0A07 08FFFFFFFFFF7F", "years 1 to 9999")]
     [InlineData("google.protobuf.Timestamp", "0A06 108094EBDC03", "out of range")]
     [InlineData("google.protobuf.Value", "0A09 11000000000000F87F", "JSON cannot express")]
     [InlineData("google.protobuf.Value", "0A03 1A01FF", "UTF-8")]

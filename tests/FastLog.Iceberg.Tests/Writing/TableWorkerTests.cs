@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using FastLog.Client;
 using FastLog.Embedded;
 using FastLog.Iceberg.Catalogs;
+using FastLog.Iceberg.Format;
 using FastLog.Iceberg.Snapshots;
 using FastLog.Iceberg.State;
 using FastLog.Iceberg.Status;
@@ -142,6 +143,18 @@ public sealed class TableWorkerTests : IAsyncLifetime
 
         var gap = Assert.Single((await ReportAsync(report => report.Rows == 1)).Gaps);
         Assert.Equal((1L, 3L, GapCause.Deleted), (gap.FromOffset, gap.ToOffset, gap.Cause));
+    }
+
+    [Fact]
+    public async Task A_report_shows_the_partitioning_of_the_stored_table_and_that_another_was_asked_for()
+    {
+        await _lake.OpenAsync(Table with { Partitioning = TimeGrain.Hour }, source: await SourceAsync());
+
+        Start("a");
+
+        var running = await ReportAsync(report => report is { State: TableState.Running, Problems: [_] });
+        Assert.Equal(TimeGrain.Hour, running.Definition.Partitioning);
+        Assert.Contains("stays partitioned by hour", running.Problems[0]);
     }
 
     [Fact]

@@ -32,17 +32,22 @@ def consume(servers, topics):
     consumer.close()
 
 
-def table_and_row(format, record):
-    key, value = record.key(), record.value()
-    row = {
-        "kafka_partition": record.partition(), "kafka_offset": record.offset(), "kafka_key": key,
+def envelope(record):
+    return {
+        "kafka_partition": record.partition(), "kafka_offset": record.offset(), "kafka_key": record.key(),
         "kafka_timestamp": orders.EPOCH + datetime.timedelta(milliseconds=record.timestamp()[1]),
         "kafka_headers": [{"key": name, "value": data} for name, data in record.headers() or []],
     }
+
+
+def table_and_row(format, record):
+    key, value, row = record.key(), record.value(), envelope(record)
     if key and key.startswith(b"unfit"):
         return f"{format.topic}_rejected", row | {"value": value}
     if format.topic != "raw":
         row["kafka_tombstone"] = value is None
+    if format.topic != "raw" and value is not None:
+        row |= {"kafka_schema_name": "Order", "kafka_schema_id": int.from_bytes(value[1:5])}
     if value is not None:
         row |= format.columns(value, int(key.split()[0]), SerializationContext(format.topic, MessageField.VALUE))
     return format.topic, row
@@ -104,4 +109,5 @@ def main(engine_name, servers, registry_url, catalog):
     print(json.dumps({table: len(rows) for table, rows in tables.items()}))
 
 
-main(*sys.argv[1:])
+if __name__ == "__main__":
+    main(*sys.argv[1:])

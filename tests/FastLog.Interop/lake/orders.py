@@ -1,7 +1,7 @@
 """Orders with nested types in every format, through Confluent's serializers.
 
 Version 2 of a schema adds, drops, widens and renames fields, as far as its format can. Version 3 makes the id a
-string, which no table can follow. `columns` turns a value into what the manual promises for it.
+string, which needs another column. `columns` turns a value into what the manual promises for it.
 """
 import datetime
 import decimal
@@ -191,11 +191,12 @@ class Json:
         row = json.loads(value[5:])
         if "undeclared" in row:
             row["_other"] = [("undeclared", json.dumps(row.pop("undeclared")))]
-        return row | {"stock": list(row["stock"].items())}
+        return renamed(row) | {"stock": list(row["stock"].items())}
 
 
 def renamed(row):
-    return {"remark" if name == "note" else name: value for name, value in row.items()}
+    names = {"note": "remark", "id": "id_string" if isinstance(row["id"], str) else "id"}
+    return {names.get(name, name): value for name, value in row.items()}
 
 
 def formats(registry_url):

@@ -1,4 +1,4 @@
-"""produce.py SERVERS REGISTRY: writes a round of transactions for each line of input, which names schema versions.
+"""produce.py SERVERS REGISTRY [STEP_MS]: writes a round of transactions for each line, which names schema versions.
 
 A round leaves a transaction open, which the next one commits or aborts. After each round it prints how many rows every
 table must get. A key holds the schema's version, or starts with "unfit" if the record belongs among the rejected.
@@ -14,10 +14,10 @@ from confluent_kafka.serialization import MessageField, SerializationContext
 import orders
 
 FIRST_MS = 1_700_000_000_000
-STEP_MS = 600_001
+STEP_MS = int(sys.argv[3]) if sys.argv[3:] else 600_001
 HEADERS = [[], [("trace", b"\xff\x00")], [("twice", b""), ("twice", None), ("é", b"1")]]
 
-servers, registry_url = sys.argv[1:]
+servers, registry_url = sys.argv[1:3]
 assert servers and registry_url
 formats = orders.formats(registry_url)
 producer = Producer({
@@ -31,8 +31,6 @@ def record(format, number, version):
     value = format.encode(number, version, SerializationContext(format.topic, MessageField.VALUE))
     if number % 11 == 10:
         return None, None
-    if format.topic != "raw" and version == 3:
-        return "unfit type", value
     if format.topic != "raw" and number % 37 == 5:
         unknown_id = b"\0\0\0\x7f\x7f" + value[5:]
         return "unfit bytes", unknown_id if number == 5 else value[:-1] if number % 2 else b"no id"

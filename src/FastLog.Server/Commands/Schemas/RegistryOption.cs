@@ -23,6 +23,12 @@ internal static class RegistryOption
         HelpName = "URL",
     };
 
+    /// <summary>False if its address would be a guess.</summary>
+    public static bool IsNamed(ParseResult parsed) =>
+        parsed.Given(Name) is not null || Environment.GetEnvironmentVariable(Variable) is { Length: > 0 }
+        || ClientProperties.Read(parsed.Given(ClientCommand.CommandConfigName), Environment.GetEnvironmentVariables())
+            .ContainsKey($"{Prefix}url");
+
     public static SchemaRegistryClient Connect(ParseResult parsed) => Connect(
         parsed,
         parsed.GetRequiredValue<string>(ClientCommand.BootstrapServerName),

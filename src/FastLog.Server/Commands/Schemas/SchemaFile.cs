@@ -49,7 +49,9 @@ internal sealed class SchemaFile
         ParseResult parsed, SchemaRegistryClient registry, CancellationToken cancellationToken)
     {
         var path = parsed.GetRequiredValue(_file);
-        var type = SchemaTypes.TryParse(parsed.GetValue(_type) ?? TypeOf(path), out var known)
+        var word = parsed.GetValue(_type) ?? TypeOf(path) ?? throw new FormatException(
+            $"the name {path} does not show the schema's type: add --type avro, protobuf or json");
+        var type = SchemaTypes.TryParse(word, out var known)
             ? known
             : throw new FormatException("--type must be avro, protobuf or json");
         var text = await ReadTextAsync(path, cancellationToken).ConfigureAwait(false);
@@ -65,7 +67,7 @@ internal sealed class SchemaFile
     }
 
     /// <summary>Reads UTF-8, or what a byte-order mark names. A replaced character could change a default.</summary>
-    private static async Task<string> ReadTextAsync(string path, CancellationToken cancellationToken)
+    public static async Task<string> ReadTextAsync(string path, CancellationToken cancellationToken)
     {
         using var reader = new StreamReader(
             path == "-" ? Console.OpenStandardInput() : File.OpenRead(path),
@@ -82,12 +84,11 @@ internal sealed class SchemaFile
     }
 
     /// <summary>Avro schemas end in .json too, so that ending says nothing.</summary>
-    private static string TypeOf(string path) => Path.GetExtension(path).ToLowerInvariant() switch
+    public static string? TypeOf(string path) => Path.GetExtension(path).ToLowerInvariant() switch
     {
         ".avsc" => "avro",
         ".proto" => "protobuf",
         _ when path.EndsWith(".schema.json", StringComparison.OrdinalIgnoreCase) => "json",
-        _ => throw new FormatException(
-            $"the name {path} does not show the schema's type: add --type avro, protobuf or json"),
+        _ => null,
     };
 }

@@ -1,9 +1,11 @@
 using System.CommandLine;
 using FastLog.Client;
+using FastLog.Iceberg.Administration;
 using FastLog.Iceberg.Format;
 using FastLog.Iceberg.State;
 using FastLog.Protocol;
 using FastLog.Server.Commands.Output;
+using FastLog.Server.Commands.Schemas;
 
 namespace FastLog.Server.Commands.Tables;
 
@@ -21,15 +23,13 @@ internal sealed class CreateTableCommand
         HelpName = "NAME",
     };
 
-    // Options of enum types would make every command load the tables' assembly.
-    private readonly Option<string> _values = Choice(
-        "--values",
-        "Store each value as one binary column, or as typed columns from its schema in the registry.",
-        "bytes",
-        "schema");
+    private readonly PartOptions _values = new("value"), _keys = new("key");
 
-    private readonly Option<string> _partitionBy =
-        Choice("--partition-by", "Partition the table by this unit of the records' timestamps.", "day", "hour");
+    private readonly Option<string> _partitionBy = new Option<string>("--partition-by")
+    {
+        Description = "Partition the table by this unit of the records' timestamps.",
+        DefaultValueFactory = _ => "day",
+    }.AcceptOnlyFromAmong("day", "hour");
 
     private readonly Option<int> _intervalMs = new("--commit-interval-ms")
     {
@@ -40,18 +40,20 @@ internal sealed class CreateTableCommand
 
     public static Command Create() => new CreateTableCommand().Build();
 
-    private static Option<string> Choice(string name, string description, params string[] words) =>
-        new Option<string>(name) { Description = description, DefaultValueFactory = _ => words[0] }
-            .AcceptOnlyFromAmong(words);
-
     private Command Build()
     {
         var command = new Command(
             "create",
             "Write a topic as a table, from its earliest record. A deleted table of this name continues where it was.")
         {
-            _topic, _name, _values, _partitionBy, _intervalMs, ClientCommand.BootstrapServer(), ClientCommand.Json(),
+            _topic,
         };
+        List<Option> options =
+        [
+            _name, .. _values.All, .. _keys.All, _partitionBy, _intervalMs, RegistryOption.Create(),
+            ClientCommand.BootstrapServer(), ClientCommand.Json(),
+        ];
+        options.ForEach(command.Add);
         command.SetRun(RunAsync);
         return command;
     }
@@ -71,10 +73,25 @@ internal sealed class CreateTableCommand
                 $"table {table.Name} already exists, for topic {ShownText.Of(existing.Topic)}: choose another --name");
         }
 
+        // A registry at a guessed address may not be the writers', and would warn of schemas that they do find.
+        using var registry = _values.HasSubject(parsed) || _keys.HasSubject(parsed) || RegistryOption.IsNamed(parsed)
+            ? RegistryOption.Connect(parsed)
+            : null;
+        table = table with
+        {
+            ValueSchema = await _values.ReadSchemaAsync(parsed, registry, cancellation).ConfigureAwait(false),
+            KeySchema = await _keys.ReadSchemaAsync(parsed, registry, cancellation).ConfigureAwait(false),
+        };
+        var warnings = await new TableAdmin(ledger, TimeProvider.System)
+            .CheckAsync(table, admin, registry, cancellation).ConfigureAwait(false);
+
         await ledger.CreateTopicAsync(cancellation).ConfigureAwait(false);
         await ledger.PutAsync(table, cancellation).ConfigureAwait(false);
-        TableCommand.PrintDone(
-            parsed, table.Name, "created", $": 'fastlog table describe {table.Name}' shows its progress");
+        TableCommand.Print(parsed, new { table.Name, Result = "created", Warnings = warnings }, (_, writer) =>
+        {
+            writer.WriteLine($"created table {table.Name}: 'fastlog table describe {table.Name}' shows its progress");
+            TableOutput.WriteWarnings(warnings, writer);
+        });
     }
 
     private TableDefinition ReadDefinition(ParseResult parsed)
@@ -94,7 +111,8 @@ internal sealed class CreateTableCommand
 
         return new TableDefinition(name, topic)
         {
-            Values = Enum.Parse<ValueMode>(parsed.GetRequiredValue(_values), ignoreCase: true),
+            Values = _values.ReadMode(parsed),
+            Keys = _keys.ReadMode(parsed),
             Partitioning = Enum.Parse<TimeGrain>(parsed.GetRequiredValue(_partitionBy), ignoreCase: true),
             CommitIntervalMs = intervalMs,
             CreatedMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(),

@@ -10,7 +10,7 @@ namespace FastLog.Server.Commands.Tables;
 /// <summary><c>fastlog table</c>: topics as Iceberg tables. Only <c>run</c> needs the catalog and the store.</summary>
 internal static class TableCommand
 {
-    private const string NameArgument = "table";
+    public const string NameArgument = "table";
 
     public static Command Create() => new("table", "Write topics as Apache Iceberg tables.")
     {
@@ -20,6 +20,7 @@ internal static class TableCommand
         Change("pause", "Stop writing a table until it is resumed. Its topic's retention goes on.", isPaused: true),
         Change("resume", "Continue writing a paused table.", isPaused: false),
         Delete(),
+        DropTableCommand.Create(),
         RunTablesCommand.Create(),
     };
 
@@ -27,7 +28,7 @@ internal static class TableCommand
         (await TableLedger.ReadAsync(admin, cancellation).ConfigureAwait(false)).Definitions.Keys;
 
     /// <summary>Prints what was done to a table. Only people get the <paramref name="remark"/>.</summary>
-    public static void PrintDone(ParseResult parsed, string name, string done, string remark = "") => Print(
+    private static void PrintDone(ParseResult parsed, string name, string done, string remark = "") => Print(
         parsed, new { Name = name, Result = done }, (_, writer) => writer.WriteLine($"{done} table {name}{remark}"));
 
     private static Command List()
@@ -79,7 +80,7 @@ internal static class TableCommand
         return command;
     }
 
-    private static Command Named(string verb, string description) => new(verb, description)
+    public static Command Named(string verb, string description) => new(verb, description)
     {
         new Argument<string>(NameArgument) { Description = "The name of the table." },
         ClientCommand.BootstrapServer(),
@@ -93,7 +94,7 @@ internal static class TableCommand
         return [.. reports.Select(report => new TableDocument(report))];
     }
 
-    private static T Choose<T>(ParseResult parsed, IReadOnlyDictionary<string, T> tables)
+    public static T Choose<T>(ParseResult parsed, IReadOnlyDictionary<string, T> tables)
     {
         var name = parsed.GetRequiredValue<string>(NameArgument);
         return tables.TryGetValue(name, out var table)
@@ -103,6 +104,6 @@ internal static class TableCommand
                 $"table {ShownText.Of(name)} does not exist{NameSuggestion.Question(name, tables.Keys)}");
     }
 
-    private static void Print<T>(ParseResult parsed, T result, Action<T, TextWriter> forPeople) =>
+    public static void Print<T>(ParseResult parsed, T result, Action<T, TextWriter> forPeople) =>
         CommandOutput.Write(result, parsed.GetValue<bool>("--json"), forPeople);
 }

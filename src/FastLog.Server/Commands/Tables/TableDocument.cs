@@ -13,6 +13,12 @@ internal sealed class TableDocument(TableReport report)
 
     public ValueMode Values => report.Definition.Values;
 
+    public string? ValueSchema => report.Definition.ValueSchema?.ToString();
+
+    public ValueMode Keys => report.Definition.Keys;
+
+    public string? KeySchema => report.Definition.KeySchema?.ToString();
+
     public TimeGrain PartitionBy => report.Definition.Partitioning;
 
     public int CommitIntervalMs => report.Definition.CommitIntervalMs;

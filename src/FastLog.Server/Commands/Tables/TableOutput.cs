@@ -28,7 +28,8 @@ internal static class TableOutput
     {
         Line("table", Sentence(table));
         Line("topic", table.Topic);
-        Line("values", Word(table.Values));
+        Line("values", Mode(table.Values, table.ValueSchema));
+        Line("keys", Mode(table.Keys, table.KeySchema));
         Line("partitions", $"by {Word(table.PartitionBy)}");
         Line("commits", $"every {Age.Show(table.CommitIntervalMs)}");
         Line("committed", Ago(table.LastCommitMs) ?? "not yet");
@@ -43,10 +44,7 @@ internal static class TableOutput
             Line("gap", gap);
         }
 
-        foreach (var problem in table.Problems)
-        {
-            writer.WriteLine($"{Colours.Paint("warning:", Colour.Yellow, writer)} {ShownText.Of(problem)}");
-        }
+        WriteWarnings(table.Problems, writer);
 
         void Line(string name, string? text)
         {
@@ -56,6 +54,17 @@ internal static class TableOutput
             }
         }
     }
+
+    public static void WriteWarnings(IEnumerable<string> warnings, TextWriter writer)
+    {
+        foreach (var warning in warnings)
+        {
+            writer.WriteLine($"{Colours.Paint("warning:", Colour.Yellow, writer)} {ShownText.Of(warning)}");
+        }
+    }
+
+    private static string Mode(Enum mode, string? schema) =>
+        schema is null ? Word(mode) : $"{Word(mode)}; without an id, {schema}";
 
     private static string Word(Enum value) => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
 

@@ -4,6 +4,7 @@ using FastLog.Client;
 using FastLog.Cluster.Health;
 using FastLog.Configs;
 using FastLog.Hosting;
+using FastLog.Iceberg.State;
 using FastLog.Server.Commands.Health;
 
 namespace FastLog.Server.Tests.Commands.Tables;
@@ -68,11 +69,40 @@ public sealed class TableCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Options_that_reject_the_records_are_warned_of_and_change_only_after_a_drop()
+    {
+        const string Create = $"create {Topic} --commit-interval-ms 100";
+        File.WriteAllText(Path.Combine(_scratch.Path, "order.schema.json"), "{}");
+        Assert.Contains(
+            "warning: these options reject 1 of 1 sampled record(s): the value is not JSON",
+            await _shell.SucceedAsync($"fastlog table {Create} --value-schema-file order.schema.json"));
+        await Wait.UntilAsync(async () => await CheckAsync() is [{ Status: HealthStatus.Warning } check]
+            && check.Reason.Contains("most of the last records were rejected", StringComparison.Ordinal));
+
+        Assert.Contains("add --execute", await _shell.SucceedAsync("fastlog table drop shop_orders"));
+        Assert.NotEmpty(Files());
+        Assert.StartsWith("dropped table", await _shell.SucceedAsync("fastlog table drop shop_orders --execute"));
+        await using var ledger = new TableLedger(Client);
+        await Wait.UntilAsync(async () =>
+            (await ledger.ReadAsync(Wait.Timeout())).Drops.Values.All(drop => drop.EmptiedMs is not null));
+        Assert.Empty(Files());
+
+        Assert.DoesNotContain("reject", await _shell.SucceedAsync($"fastlog table {Create} --values text"));
+        await UntilCaughtUpAsync();
+        await ledger.DeleteAsync("shop_orders", Wait.Timeout());
+        await RefuseAsync($"{Create} --values text --partition-by hour", 1, "--partition-by day: give the same");
+
+        string[] Files() => Directory.GetFiles($"{_scratch.Path}/data-iceberg", "*", SearchOption.AllDirectories);
+    }
+
+    [Fact]
     public async Task A_refused_command_leaves_no_trace()
     {
         await RefuseAsync("create Shop.order", 1, $"did you mean {Topic}?");
         await RefuseAsync($"create {Topic} --name a_rejected", 2, "choose another --name");
         await RefuseAsync($"create {Topic} --commit-interval-ms 0", 2, "expected 100 to");
+        await RefuseAsync($"create {Topic} --keys json --key-schema s", 2, "needs --keys schema, not json");
+        await RefuseAsync("drop shop_orders --execute", 1, "does not exist");
 
         await using var admin = new AdminClient(Client);
         Assert.Equal(Topic, Assert.Single(await admin.ListTopicsAsync()).Name);

@@ -1,0 +1,118 @@
+using FastLog.Client;
+using FastLog.Iceberg.State;
+using FastLog.Iceberg.Values;
+using FastLog.Protocol;
+using FastLog.Records;
+using FastLog.Schemas.Rest;
+
+namespace FastLog.Iceberg.Administration;
+
+/// <summary>What commands do to tables in several steps. They reach the ledger, but no catalog and no store.</summary>
+internal sealed class TableAdmin(TableLedger ledger, TimeProvider time)
+{
+    private static readonly TimeSpan TrialTimeMax = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan WorkersTimeMax = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>The folders that dropping a table empties; none unless FastLog's own catalog has it.</summary>
+    public static List<string> FoldersOf(LedgerState state, string name) =>
+        DropsOf(state, name).ConvertAll(drop => drop.Folder);
+
+    /// <summary>Refuses a new definition that cannot be honoured, and returns what else its creator should know.
+    /// </summary>
+    /// <exception cref="KafkaException">The stored table of that name has other options.</exception>
+    /// <exception cref="InvalidDataException">A schema of the options cannot be used.</exception>
+    public async Task<List<string>> CheckAsync(
+        TableDefinition table, AdminClient admin, SchemaRegistryClient? registry, CancellationToken cancellation)
+    {
+        var pointer = (await ledger.ReadAsync(cancellation)).PointerOf(table.Name);
+        if (pointer?.Layout is { } stored
+            && stored != TableLayout.Of(table.Topic, table.Keys, table.Values, table.Partitioning))
+        {
+            throw new KafkaException(
+                ErrorCode.DuplicateResource,
+                $"the catalog still has a table {table.Name}, of {stored}: give the same options, choose another "
+                + $"--name, or run 'fastlog table drop {table.Name}'");
+        }
+
+        foreach (var named in new[] { table.ValueSchema, table.KeySchema }.OfType<NamedSchema>())
+        {
+            await new BareSchema(named, registry, time).LoadAsync(cancellation);
+        }
+
+        string?[] warnings =
+        [
+            pointer is { Layout: null }
+                ? "an earlier release has stored a table of this name, which keeps its topic, values and partitioning"
+                : null,
+            table is { Keys: ValueMode.Bytes, Values: ValueMode.Bytes }
+                ? null
+                : await TryAsync(table, admin, registry, cancellation),
+        ];
+        return [.. warnings.OfType<string>()];
+    }
+
+    /// <summary>Drops a table and that of its rejected records. It may be repeated after a failure.</summary>
+    /// <returns>Whether their files are gone. Otherwise a worker deletes them later.</returns>
+    public async Task<bool> DropAsync(string name, CancellationToken cancellation)
+    {
+        if ((await ledger.ReadAsync(cancellation)).Definitions.TryGetValue(name, out var definition))
+        {
+            // A running writer would create the table again. Unlike a deletion, a pause is confirmed by each of them.
+            await ledger.PutAsync(definition with { IsPaused = true }, cancellation);
+            var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+            await WaitAsync(state => !state.StatusesOf(name).Any(status => status.IsLiveAt(nowMs)), cancellation);
+            await ledger.DeleteAsync(name, cancellation);
+        }
+
+        var drops = DropsOf(await ledger.ReadAsync(cancellation), name);
+        await Task.WhenAll(drops.Select(drop => ledger.PutAsync(drop, cancellation)));
+        return await WaitAsync(state => !drops.Any(state.Drops.ContainsValue), cancellation);
+    }
+
+    private static List<TableDrop> DropsOf(LedgerState state, string name) =>
+    [
+        .. new[] { name, name + TableDefinition.RejectedSuffix }.Select(state.PointerOf).OfType<TablePointer>()
+            .Select(TableDrop.Of).OfType<TableDrop>(),
+    ];
+
+    /// <summary>Creating a table takes no right to read its topic, so a trial that fails refuses nothing.</summary>
+    private async Task<string?> TryAsync(
+        TableDefinition table, AdminClient admin, SchemaRegistryClient? registry, CancellationToken cancellation)
+    {
+        using var limit = new CancellationTokenSource(TrialTimeMax, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
+        try
+        {
+            var topic = await admin.DescribeTopicAsync(table.Topic, either.Token);
+            var samples = await RecordSample.ReadAsync(admin, topic, either.Token);
+            return await TableTrial.FindWarningAsync(table, samples, registry, time, either.Token) is { } warning
+                ? $"{warning}. Rejected records go to table {table.RejectedName}, and are not tried again"
+                : null;
+        }
+        catch (Exception e) when (e is KafkaException or SchemaRegistryException or RecordFormatException)
+        {
+            return $"the options were not tried on records: {e.Message}";
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            return $"the options were not tried on records: that took more than {TrialTimeMax.TotalSeconds} s";
+        }
+    }
+
+    private async Task<bool> WaitAsync(Func<LedgerState, bool> isDone, CancellationToken cancellation)
+    {
+        var startedAt = time.GetTimestamp();
+        while (!isDone(await ledger.ReadAsync(cancellation)))
+        {
+            if (time.GetElapsedTime(startedAt) >= WorkersTimeMax)
+            {
+                return false;
+            }
+
+            await Task.Delay(LookPeriod, time, cancellation);
+        }
+
+        return true;
+    }
+}
