@@ -135,10 +135,18 @@ internal sealed class BackgroundConsole : IAsyncDisposable
         };
     });
 
-    // Made for each request, so that its code is loaded only when somebody asks.
-    private RequestDelegate? CatalogOf(BrokerServer server, BackgroundTables tables) => server.Registry is { } broker
-        ? http => new CatalogEndpoint(_config, broker, tables.FindCatalogAsync, _log).ServeAsync(http)
-        : null;
+    // Made by the first request, so that its code is loaded only when somebody asks.
+    private RequestDelegate? CatalogOf(BrokerServer server, BackgroundTables tables)
+    {
+        if (server.Registry is not { } broker)
+        {
+            return null;
+        }
+
+        Lazy<RequestDelegate> serve =
+            new(() => new CatalogEndpoint(_config, broker, tables.FindCatalogAsync, _log).ServeAsync);
+        return http => serve.Value(http);
+    }
 
     private async Task<HttpConsole?> StartLaterAsync(
         HttpSockets sockets, BrokerServer server, ConsoleNode node, BackgroundTables tables, TimeSpan delay)

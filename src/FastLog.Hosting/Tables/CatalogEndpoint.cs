@@ -18,6 +18,8 @@ namespace FastLog.Hosting.Tables;
 internal sealed class CatalogEndpoint(
     BrokerConfig config, RegistryAccess? broker, Func<Task<OwnCatalog?>> findCatalogAsync, ILogger log)
 {
+    private readonly CatalogLogins _logins = new(broker, new CatalogTokens(findCatalogAsync, TimeProvider.System));
+
     public async Task ServeAsync(HttpContext http)
     {
         var response = http.Response;
@@ -61,7 +63,13 @@ internal sealed class CatalogEndpoint(
     {
         var request = http.Request;
         CheckBrowser(http);
-        var user = broker is null ? null : await CatalogLogins.IdentifyAsync(broker, http);
+        var path = request.Path.Value!.Split('/', StringSplitOptions.RemoveEmptyEntries)[1..];
+        if (config.Iceberg.Catalog is null && TokenRoute.Matches(request.Method, path))
+        {
+            return await TokenRoute.AnswerAsync(http, _logins);
+        }
+
+        var user = await _logins.IdentifyAsync(http);
         if (config.Iceberg.Catalog is not null)
         {
             throw CatalogRefusal.NoRoute($"The tables are in the catalog that {RestCatalogConfig.UrlKey} names.");
@@ -74,7 +82,6 @@ internal sealed class CatalogEndpoint(
 
         var routes = new CatalogRoutes(
             config.Iceberg.Namespace, await findCatalogAsync(), config.Authorization.IsEnabled ? user : null, log);
-        var path = request.Path.Value!.Split('/', StringSplitOptions.RemoveEmptyEntries)[1..];
         return await routes.GetAsync(path, request.Query["parent"], http.RequestAborted);
     }
 

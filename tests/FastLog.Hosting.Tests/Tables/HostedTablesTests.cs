@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using FastLog.Client;
 using FastLog.Configs;
 using FastLog.Hosting.Tables;
+using FastLog.Iceberg.Catalogs;
 using FastLog.Iceberg.State;
 using FastLog.Network;
 using FastLog.Schemas;
@@ -19,6 +20,7 @@ public sealed class HostedTablesTests : IDisposable
 {
     private const string TableList = "iceberg/v1/namespaces/fastlog/tables";
     private const string Orders = $"{TableList}/orders";
+    private const string Exchange = "urn:ietf:params:oauth:grant-type:token-exchange";
     private const string AdminLogin =
         "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"admin\" password=\"a\"";
 
@@ -85,6 +87,16 @@ public sealed class HostedTablesTests : IDisposable
         Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(bob, "GET", Orders));
         Assert.Empty(await ListAsync(bob));
 
+        using var engine = HttpOf(port);
+        Assert.Equal("invalid_client", await LogInAsync(engine, "client_credentials&client_id=bob&client_secret=a"));
+        Assert.Equal("invalid_client", await LogInAsync(engine, Exchange));
+        Assert.Equal("unsupported_grant_type", await LogInAsync(engine, "password"));
+        Assert.Null(await LogInAsync(engine, "client_credentials&client_id=bob&client_secret=b"));
+        Assert.Null(await LogInAsync(engine, Exchange));
+        Assert.Empty(await ListAsync(engine));
+        Assert.Null(await LogInAsync(admin, "client_credentials"));
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(admin, "GET", Orders));
+
         await using var acls = new AdminClient(client);
         await acls.CreateAclsAsync(
         [
@@ -93,6 +105,27 @@ public sealed class HostedTablesTests : IDisposable
         ]);
         await UntilWrittenAsync(bob);
         Assert.Equal(["orders", "orders_rejected"], await ListAsync(bob));
+        Assert.Equal(["orders", "orders_rejected"], await ListAsync(engine));
+    }
+
+    [Fact]
+    public async Task A_token_holds_at_every_broker_until_it_expires()
+    {
+        await using var node = await StartAsync();
+        await using var ledger = new TableLedger(new ClientOptions { BootstrapServers = node.BootstrapServers });
+        await ledger.CreateTopicAsync(Wait.Timeout());
+        var clock = new ManualClock();
+        using var lake = Lake.Open(new() { WarehouseUrl = $"file://{_scratch.Path}/lake" }, ledger, clock);
+        CatalogTokens one = new(() => Task.FromResult(lake.Own), clock);
+        CatalogTokens other = new(() => Task.FromResult(lake.Own), clock);
+
+        var token = await one.IssueAsync("bob", "b", Wait.Timeout());
+
+        Assert.Equal(("bob", "b"), await other.OpenAsync(token, Wait.Timeout()));
+        await Assert.ThrowsAsync<CatalogRefusal>(() => other.OpenAsync(token[..56], Wait.Timeout()));
+        await Assert.ThrowsAsync<CatalogRefusal>(() => other.OpenAsync($"{token}!", Wait.Timeout()));
+        clock.Advance(TimeSpan.FromSeconds(CatalogTokens.LifetimeSeconds));
+        await Assert.ThrowsAsync<CatalogRefusal>(() => one.OpenAsync(token, Wait.Timeout()));
     }
 
     [Fact]
@@ -210,6 +243,21 @@ public sealed class HostedTablesTests : IDisposable
             Authorization = login is null ? null : new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(login))),
         },
     };
+
+    /// <summary>Makes the client use a new token, or returns OAuth's error.</summary>
+    private static async Task<string?> LogInAsync(HttpClient http, string grant)
+    {
+        using var form = new StringContent($"grant_type={grant}", null, "application/x-www-form-urlencoded");
+        using var response = await http.PostAsync("iceberg/v1/oauth/tokens", form);
+        var answer = JsonNode.Parse(await response.Content.ReadAsStringAsync())!;
+        if (!response.IsSuccessStatusCode)
+        {
+            return answer["error"]!.ToString();
+        }
+
+        http.DefaultRequestHeaders.Authorization = new("Bearer", (string)answer["access_token"]!);
+        return null;
+    }
 
     private static Task UntilWrittenAsync(HttpClient http) => Wait.UntilAsync(async () =>
     {
