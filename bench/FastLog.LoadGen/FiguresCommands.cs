@@ -51,6 +51,7 @@ internal static class FiguresCommands
         ("mirror-idle", "the processor time for 10,000 mirrored partitions without traffic", MirrorRows.IdleAsync),
         ("table", "MB per CPU second and memory of the writer of an Iceberg table", IcebergRows.FewPartitionsAsync),
         ("table-memory", "the same with 1,000 partitions", IcebergRows.ManyPartitionsAsync),
+        ("table-json", "the same with columns inferred from plain JSON", IcebergRows.PlainJsonAsync),
         ("table-latency", "the latency of producers while their broker writes a table", IcebergRows.LatencyAsync));
 
     /// <summary>What tiered storage costs; <c>./runbench.sh --tiered</c> calls this.</summary>

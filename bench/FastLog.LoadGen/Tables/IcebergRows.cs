@@ -14,10 +14,13 @@ internal static class IcebergRows
     private const string LiveTopic = "live";
 
     public static Task FewPartitionsAsync(FiguresOptions options, CancellationToken cancellation) =>
-        CatchUpAsync(options, partitionsCount: 16, cancellation);
+        CatchUpAsync(options, partitionsCount: 16, isJson: false, cancellation);
+
+    public static Task PlainJsonAsync(FiguresOptions options, CancellationToken cancellation) =>
+        CatchUpAsync(options, partitionsCount: 16, isJson: true, cancellation);
 
     public static Task ManyPartitionsAsync(FiguresOptions options, CancellationToken cancellation) =>
-        CatchUpAsync(options, partitionsCount: 1000, cancellation);
+        CatchUpAsync(options, partitionsCount: 1000, isJson: false, cancellation);
 
     public static async Task LatencyAsync(FiguresOptions options, CancellationToken cancellation)
     {
@@ -64,9 +67,10 @@ internal static class IcebergRows
     }
 
     // The writer has a process of its own, so that all which that uses is the table's.
-    private static async Task CatchUpAsync(FiguresOptions options, int partitionsCount, CancellationToken cancellation)
+    private static async Task CatchUpAsync(
+        FiguresOptions options, int partitionsCount, bool isJson, CancellationToken cancellation)
     {
-        await using var stand = new TableStand(options, cancellation);
+        await using var stand = new TableStand(options, cancellation) { IsJson = isJson };
         await stand.StartWithOrdersAsync(partitionsCount, gigabytes: 0.5, "iceberg.writer.enable=false");
         using var worker = Process.GetProcessById(stand.StartWorker());
         Figure rate = new(), share = new();
@@ -81,8 +85,8 @@ internal static class IcebergRows
 
         var peak = new ProcessProbe(worker.Id).Take().PeakResidentBytes >> 20;
         Figure.Print(
-            $"a writer turns {stand.OrdersBytes / 1e9:F1} GB of 1 KB Avro records in {partitionsCount:N0} partitions "
-                + $"into a table of {share.Median:P0} their size",
+            $"a writer turns {stand.OrdersBytes / 1e9:F1} GB of 1 KB {(isJson ? "JSON" : "Avro")} records "
+                + $"in {partitionsCount:N0} partitions into a table of {share.Median:P0} their size",
             rate.Text("MB per CPU second", "F0"),
             Figure.Goal($"at least {MegabytesPerCpuSecondMin}", rate.Median >= MegabytesPerCpuSecondMin));
         Figure.Print(

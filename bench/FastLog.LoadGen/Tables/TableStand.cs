@@ -24,6 +24,9 @@ internal sealed class TableStand(FiguresOptions options, CancellationToken cance
     private BrokerProcess? _worker;
     private int _tablesCount;
 
+    /// <summary>Whether the orders are <see cref="JsonOrders"/> instead.</summary>
+    public bool IsJson { get; init; }
+
     public long OrdersCount { get; private set; }
 
     public long OrdersBytes { get; private set; }
@@ -38,13 +41,13 @@ internal sealed class TableStand(FiguresOptions options, CancellationToken cance
         using var registered = await Http.PostAsJsonAsync(
             $"{_registryUrl}/subjects/{Orders}-value/versions", new { schema = AvroOrders.Schema }, Cancellation);
         var answer = await registered.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>(Cancellation);
-        var orders = new AvroOrders((int)answer!["id"]!);
+        Func<byte[]> nextOrder = IsJson ? new JsonOrders().Next : new AvroOrders((int)answer!["id"]!).Next;
         await using var producer = new Producer(new ProducerOptions { BootstrapServers = Addresses });
         while (OrdersBytes < options.BytesOf(gigabytes))
         {
             await Task.WhenAll(Enumerable.Range(0, WindowRecords).Select(index =>
             {
-                var value = orders.Next();
+                var value = nextOrder();
                 (OrdersCount, OrdersBytes) = (OrdersCount + 1, OrdersBytes + value.Length);
                 var record = new ProducerRecord { Value = value, Partition = index * partitionsCount / WindowRecords };
                 return producer.ProduceAsync(Orders, record, Cancellation);
@@ -67,7 +70,7 @@ internal sealed class TableStand(FiguresOptions options, CancellationToken cance
     /// <summary>Returns the new table's name.</summary>
     public async Task<string> CreateTableAsync(string topic, int commitMs)
     {
-        var (name, values) = ($"table_{++_tablesCount}", topic == Orders ? "schema" : "bytes");
+        var (name, values) = ($"table_{++_tablesCount}", topic != Orders ? "bytes" : IsJson ? "json" : "schema");
         await CommandAsync("create", topic, "--name", name, "--values", values, $"--commit-interval-ms={commitMs}");
         return name;
     }
