@@ -117,7 +117,7 @@ internal sealed class TopicFeed(
         // Timers round down to milliseconds.
         using var due = new CancellationTokenSource(duration + TimeSpan.FromMilliseconds(1), context.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(due.Token, stopping);
-        while (duration <= ReadTimeMax)
+        while (true)
         {
             try
             {
@@ -136,6 +136,13 @@ internal sealed class TopicFeed(
             catch (KafkaException e) when (e.ErrorCode is ErrorCode.OffsetOutOfRange or ErrorCode.CorruptMessage)
             {
                 await RelocateAsync(e);
+            }
+
+            if (duration > ReadTimeMax)
+            {
+                // The table was idle, and now holds memory.
+                duration = ReadTimeMax;
+                due.CancelAfter(duration);
             }
 
             // Other tables get their turn, and the thread its rest.
