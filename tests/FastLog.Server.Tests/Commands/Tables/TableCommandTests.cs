@@ -92,7 +92,9 @@ public sealed class TableCommandTests : IAsyncLifetime
         await ledger.DeleteAsync("shop_orders", Wait.Timeout());
         await RefuseAsync($"{Create} --values text --partition-by hour", 1, "--partition-by day: give the same");
 
-        string[] Files() => Directory.GetFiles($"{_scratch.Path}/data-iceberg", "*", SearchOption.AllDirectories);
+        // The warehouse keeps a file of its own beside the namespace.
+        IEnumerable<string> Files() => Directory.GetDirectories($"{_scratch.Path}/data-iceberg")
+            .SelectMany(folder => Directory.GetFiles(folder, "*", SearchOption.AllDirectories));
     }
 
     [Fact]
