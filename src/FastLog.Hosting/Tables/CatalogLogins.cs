@@ -49,7 +49,7 @@ internal sealed class CatalogLogins(RegistryAccess? broker, CatalogTokens tokens
         return await tokens.IssueAsync(name, password, http.RequestAborted);
     }
 
-    private static string? FindToken(HttpRequest request) =>
+    public static string? FindToken(HttpRequest request) =>
         request.Headers.Authorization.ToString().Split(' ', 2, StringSplitOptions.TrimEntries)
             is [var scheme, var token] && scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase)
             ? token

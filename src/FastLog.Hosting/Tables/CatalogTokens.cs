@@ -74,7 +74,16 @@ internal sealed class CatalogTokens(Func<Task<OwnCatalog?>> findCatalogAsync, Ti
 
     private async Task<byte[]> ChooseKeyAsync(CancellationToken cancellation)
     {
-        await ReadKeysAsync().WaitAsync(cancellation);
+        try
+        {
+            await ReadKeysAsync().WaitAsync(cancellation);
+        }
+        catch (Exception e) when (e is CatalogException or CatalogRefusal)
+        {
+            // Iceberg's Java library never logs in again after a renewal has failed.
+            return _sharedKeys.FirstOrDefault(_ownKey);
+        }
+
         if (_sharedKeys is [var shared, ..])
         {
             return shared;

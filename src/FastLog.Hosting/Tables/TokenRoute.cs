@@ -30,6 +30,12 @@ internal static class TokenRoute
             return Error("unsupported_grant_type", $"This catalog grants {Credentials}, and renews its own tokens.");
         }
 
+        if (form["grant_type"] == Exchange && CatalogLogins.FindToken(http.Request) is { } token
+            && form["subject_token"] != token)
+        {
+            return Error("invalid_request", "A token renews only itself: give it as subject_token too.");
+        }
+
         try
         {
             return new JsonObject

@@ -11,8 +11,11 @@ namespace FastLog.Iceberg.Administration;
 internal sealed class TableAdmin(TableLedger ledger, TimeProvider time)
 {
     private static readonly TimeSpan TrialTimeMax = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan WorkersTimeMax = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan DeletionTimeMax = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(200);
+
+    // By then a dead writer no longer counts.
+    private static readonly TimeSpan StopTimeMax = TimeSpan.FromMilliseconds(4 * WriterStatus.HeartbeatMs);
 
     /// <summary>The folders that dropping a table empties; none unless FastLog's own catalog has it.</summary>
     public static List<string> FoldersOf(LedgerState state, string name) =>
@@ -25,7 +28,8 @@ internal sealed class TableAdmin(TableLedger ledger, TimeProvider time)
     public async Task<List<string>> CheckAsync(
         TableDefinition table, AdminClient admin, SchemaRegistryClient? registry, CancellationToken cancellation)
     {
-        var pointer = (await ledger.ReadAsync(cancellation)).PointerOf(table.Name);
+        // A drop of this name may have been interrupted.
+        var pointer = (await DeleteVoidPointersAsync(cancellation)).PointerOf(table.Name);
         if (pointer?.Layout is { } stored
             && stored != TableLayout.Of(table.Topic, table.Keys, table.Values, table.Partitioning))
         {
@@ -43,7 +47,8 @@ internal sealed class TableAdmin(TableLedger ledger, TimeProvider time)
         string?[] warnings =
         [
             pointer is { Layout: null }
-                ? "an earlier release has stored a table of this name, which keeps its topic, values and partitioning"
+                ? "an earlier release has stored a table of this name, which cannot take another topic, keys, values "
+                    + $"or partitioning: for those, choose another --name, or run 'fastlog table drop {table.Name}'"
                 : null,
             table is { Keys: ValueMode.Bytes, Values: ValueMode.Bytes }
                 ? null
@@ -60,14 +65,28 @@ internal sealed class TableAdmin(TableLedger ledger, TimeProvider time)
         {
             // A running writer would create the table again. Unlike a deletion, a pause is confirmed by each of them.
             await ledger.PutAsync(definition with { IsPaused = true }, cancellation);
-            var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-            await WaitAsync(state => !state.StatusesOf(name).Any(status => status.IsLiveAt(nowMs)), cancellation);
+            if (!await WaitAsync(state => !state.StatusesOf(name).Any(IsLive), StopTimeMax, cancellation))
+            {
+                throw new KafkaException(
+                    ErrorCode.RequestTimedOut, $"table {name} is paused, but a writer has not stopped: try again");
+            }
+
             await ledger.DeleteAsync(name, cancellation);
         }
 
-        var drops = DropsOf(await ledger.ReadAsync(cancellation), name);
-        await Task.WhenAll(drops.Select(drop => ledger.PutAsync(drop, cancellation)));
-        return await WaitAsync(state => !drops.Any(state.Drops.ContainsValue), cancellation);
+        // Just after a deletion, a writer that has not noticed it may create the table once more.
+        var isEmptied = true;
+        while (await ledger.ReadAsync(cancellation) is var now && !now.Definitions.ContainsKey(name)
+            && DropsOf(now, name) is [_, ..] drops)
+        {
+            await Task.WhenAll(drops.Select(drop => ledger.PutAsync(drop, cancellation)));
+            await DeleteVoidPointersAsync(cancellation);
+            isEmptied &= await WaitAsync(state => !drops.Any(state.Drops.ContainsValue), DeletionTimeMax, cancellation);
+        }
+
+        return isEmptied;
+
+        bool IsLive(WriterStatus status) => status.IsLiveAt(time.GetUtcNow().ToUnixTimeMilliseconds());
     }
 
     private static List<TableDrop> DropsOf(LedgerState state, string name) =>
@@ -75,6 +94,14 @@ internal sealed class TableAdmin(TableLedger ledger, TimeProvider time)
         .. new[] { name, name + TableDefinition.RejectedSuffix }.Select(state.PointerOf).OfType<TablePointer>()
             .Select(TableDrop.Of).OfType<TableDrop>(),
     ];
+
+    /// <summary>A writer of an earlier release would otherwise put a new table's rows into a dropped folder.</summary>
+    private async Task<LedgerState> DeleteVoidPointersAsync(CancellationToken cancellation)
+    {
+        var state = await ledger.ReadAsync(cancellation);
+        await ledger.DeleteAsync(state.VoidPointers, cancellation);
+        return state;
+    }
 
     /// <summary>Creating a table takes no right to read its topic, so a trial that fails refuses nothing.</summary>
     private async Task<string?> TryAsync(
@@ -100,12 +127,12 @@ internal sealed class TableAdmin(TableLedger ledger, TimeProvider time)
         }
     }
 
-    private async Task<bool> WaitAsync(Func<LedgerState, bool> isDone, CancellationToken cancellation)
+    private async Task<bool> WaitAsync(Func<LedgerState, bool> isDone, TimeSpan timeMax, CancellationToken cancellation)
     {
         var startedAt = time.GetTimestamp();
         while (!isDone(await ledger.ReadAsync(cancellation)))
         {
-            if (time.GetElapsedTime(startedAt) >= WorkersTimeMax)
+            if (time.GetElapsedTime(startedAt) >= timeMax)
             {
                 return false;
             }

@@ -1,4 +1,5 @@
 using FastLog.Iceberg.Format;
+using FastLog.Iceberg.Values;
 
 namespace FastLog.Iceberg.Columns;
 
@@ -11,7 +12,7 @@ internal sealed class ColumnNames(StructType before, ColumnRules rules)
 {
     private readonly HashSet<(int Id, string Name)> _kept = [.. before.Descendants.Select(one => (one.Id, one.Name))];
 
-    public StructType Separate(StructType columns) => SeparateFields(columns, []);
+    public StructType Separate(StructType columns) => SeparateFields(columns, [], isOutermost: true);
 
     // Ignoring case compares capitals, and Java compares small letters. The two differ, as for the Kelvin sign.
     private static string Folded(string name) => name.ToLowerInvariant().ToUpperInvariant();
@@ -31,7 +32,7 @@ internal sealed class ColumnNames(StructType before, ColumnRules rules)
                 [.. column.Type.Children.Select(child => SeparateInside(child, column.Type.Children))]),
     };
 
-    private StructType SeparateFields(StructType type, IReadOnlyList<Field> outer)
+    private StructType SeparateFields(StructType type, IReadOnlyList<Field> outer, bool isOutermost = false)
     {
         var columns = type.Fields.Select(column => SeparateInside(column, [])).ToArray();
         var taken = columns.Where(IsKept).Select(column => Folded(column.Name)).ToHashSet();
@@ -40,7 +41,8 @@ internal sealed class ColumnNames(StructType before, ColumnRules rules)
         // A field that can have its own name comes before one that only resembles it.
         foreach (var (index, column) in unsettled.OrderBy(one => Spell(one.Item) != ColumnAliases.SourceName(one.Item)))
         {
-            var name = Spell(column);
+            // Without its dots, a name may be one that is reserved.
+            var name = isOutermost && column.Name.Contains('.') ? Planner.ColumnName(Spell(column), 0) : Spell(column);
             while (outer.Any(other => Shadows(name, column.Type, other)) || !taken.Add(Folded(name)))
             {
                 name = $"{name}_{column.Id}";

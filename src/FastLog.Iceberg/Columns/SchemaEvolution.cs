@@ -118,11 +118,11 @@ internal sealed class SchemaEvolution
                 continue;
             }
 
-            var column = columns[index] = Merge(columns[index], field);
-            if (index == original && ColumnAliases.SourceName(column) != field.Name
-                && !ColumnAliases.Names(column).Contains(field.Name))
+            columns[index] = Merge(columns[index], field);
+            if (ColumnAliases.SourceName(columns[original]) != field.Name
+                && !ColumnAliases.Names(columns[original]).Contains(field.Name))
             {
-                renames[index] = field;
+                renames[original] = field;
             }
         }
 

@@ -16,6 +16,7 @@ internal sealed class PlainJsonDecoder : ValueDecoder
     private readonly JsonColumn _root;
     private readonly JsonTokens _tokens = new();
     private long _objectsCount;
+    private long _elementsCount;
     private bool _isSplit;
 
     public PlainJsonDecoder(StructType columns) => (_root, IsBare) = (JsonColumn.RootOf(columns), true);
@@ -27,7 +28,7 @@ internal sealed class PlainJsonDecoder : ValueDecoder
     /// <returns>Null, or why the value is rejected.</returns>
     public string? Examine(ReadOnlySpan<byte> json)
     {
-        LacksColumns = false;
+        (LacksColumns, _elementsCount) = (false, 0);
         try
         {
             _tokens.Read(json);
@@ -79,16 +80,27 @@ internal sealed class PlainJsonDecoder : ValueDecoder
             case (JsonStep.Object, JsonTokenType.StartObject):
                 return FitsObject(json, at, column);
             case (JsonStep.Array, JsonTokenType.StartArray):
-                var item = at + 1;
-                while (item < token.Next && Fits(json, item, column.Children[0]))
-                {
-                    item = _tokens[item].Next;
-                }
-
-                return item == token.Next;
+                return FitsArray(json, at, column);
             default:
                 return false;
         }
+    }
+
+    /// <summary>An element costs an entry in each of the list's columns, however few of them it fills.</summary>
+    private bool FitsArray(ReadOnlySpan<byte> json, int at, JsonColumn column)
+    {
+        var countBefore = _elementsCount;
+        for (var item = at + 1; item < _tokens[at].Next; item = _tokens[item].Next)
+        {
+            _elementsCount += column.LeafCount;
+            if (_elementsCount > ElementsMax || !Fits(json, item, column.Children[0]))
+            {
+                _elementsCount = countBefore;
+                return false;
+            }
+        }
+
+        return true;
     }
 
     /// <summary>Any object fits, unless its names cannot be the keys of a map.</summary>
@@ -186,7 +198,6 @@ internal sealed class PlainJsonDecoder : ValueDecoder
                 list.Begin();
                 for (var item = at + 1; item < token.Next; item = _tokens[item].Next)
                 {
-                    CountElements(column.LeafCount);
                     list.Next();
                     WriteValue(json, item, column.Children[0], list.Element);
                 }

@@ -21,6 +21,9 @@ internal interface IPartBinder
     /// <summary>False if <see cref="PrepareAsync"/> must come first. A binding holds until the next call.</summary>
     bool TryBind(in RecordView record, out Binding binding);
 
+    /// <summary>Unbinds a record that does not fit, if its schema may have changed before this fetch.</summary>
+    bool TryUnbind(in RecordView record, long fetch);
+
     /// <summary>Shows a record that follows the unbound one. False if no more are of use.</summary>
     bool LookAhead(in RecordView record);
 

@@ -36,6 +36,8 @@ internal sealed class JsonBinder(RecordPart part, TableMetadata first, ColumnRul
         return false;
     }
 
+    public bool TryUnbind(in RecordView record, long fetch) => false;
+
     public bool LookAhead(in RecordView record)
     {
         if (WantsSamples && !part.IsNullIn(record))

@@ -57,6 +57,9 @@ internal sealed class RecordBinder
         return isBound;
     }
 
+    public bool TryUnbind(in RecordView record, long fetch) =>
+        _values?.TryUnbind(record, fetch) == true || _keys?.TryUnbind(record, fetch) == true;
+
     public bool LookAhead(in RecordView record) =>
         _values?.LookAhead(record) == true || _keys?.LookAhead(record) == true;
 

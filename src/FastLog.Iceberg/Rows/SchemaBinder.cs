@@ -14,6 +14,7 @@ internal sealed class SchemaBinder(
     private readonly Dictionary<ValueShape, Binding> _bindings = [];
     private TableMetadata _table = first;
     private (byte[] Bytes, byte[] IdHeader)? _unbound;
+    private long? _checkedFetch;
 
     public void Follow(TableMetadata table)
     {
@@ -34,6 +35,18 @@ internal sealed class SchemaBinder(
         var shape = bare?.AppliesTo(bytes, idHeader) == true ? bare.Find() : schemas.Find(bytes, idHeader);
         _unbound = shape is not null && TryBind(shape, out binding) ? null : (bytes.ToArray(), idHeader.ToArray());
         return _unbound is null;
+    }
+
+    public bool TryUnbind(in RecordView record, long fetch)
+    {
+        if (bare is not { FollowsLatest: true } || fetch == _checkedFetch || part.IsNullIn(record)
+            || !bare.AppliesTo(part.BytesOf(record), part.IdHeaderOf(record)))
+        {
+            return false;
+        }
+
+        (_checkedFetch, _unbound) = (fetch, (part.BytesOf(record).ToArray(), part.IdHeaderOf(record).ToArray()));
+        return true;
     }
 
     public bool LookAhead(in RecordView record) => false;

@@ -21,6 +21,11 @@ internal sealed record LedgerState
     /// <summary>The tables that were dropped lately, by the keys of their records.</summary>
     public ImmutableSortedDictionary<string, TableDrop> Drops { get; private init; } = None<TableDrop>();
 
+    /// <summary>Those of dropped tables. Earlier releases know no drops, and follow these until they are deleted.
+    /// </summary>
+    public IEnumerable<TablePointer> VoidPointers =>
+        Drops.Values.SelectMany(drop => ProposalsOf(drop.Table).Where(drop.Voids));
+
     /// <summary>What seals the access tokens of FastLog's own catalog.</summary>
     public ImmutableSortedDictionary<string, byte[]> TokenKeys { get; private init; } = None<byte[]>();
 

@@ -15,11 +15,7 @@ internal sealed class DroppedTables(TableLedger ledger, OwnCatalog catalog, ITab
 
     public async Task DeleteAsync(LedgerState state, CancellationToken cancellation)
     {
-        foreach (var drop in state.Drops.Values)
-        {
-            // Earlier releases know no drops, and see only that the pointers are gone.
-            await ledger.DeleteAsync(state.ObsoletePointersOf(drop.Table).Where(drop.Voids), cancellation);
-        }
+        await ledger.DeleteAsync(state.VoidPointers, cancellation);
 
         // The right to write to the ledger must not become the right to delete whatever a worker can reach.
         foreach (var drop in state.Drops.Values.Where(drop => catalog.IsFolderOf(drop.Table, drop.Folder)))

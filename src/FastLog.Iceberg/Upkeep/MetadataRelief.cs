@@ -6,16 +6,16 @@ namespace FastLog.Iceberg.Upkeep;
 
 /// <summary>
 /// Keeps a table of the user's catalog below that catalog's limit for metadata, beyond which not even its owner could
-/// expire snapshots. It removes only the oldest of FastLog's own, and deletes no file.
+/// expire snapshots. It removes only the oldest, and deletes no file.
 /// </summary>
 internal static class MetadataRelief
 {
     private const int SnapshotsPerRun = 1_000;
 
-    public static async Task RunAsync(Lake lake, string name, CancellationToken cancellation)
+    public static async Task RunAsync(Lake lake, string name, long nowMs, CancellationToken cancellation)
     {
         if (await lake.Catalog.LoadAsync(name, cancellation) is not { } table
-            || !lake.Limits.IsPressing(table.SizeBytes) || Choose(table) is not [_, ..] expired)
+            || !lake.Limits.IsPressing(table.SizeBytes) || Choose(table, nowMs) is not [_, ..] expired)
         {
             return;
         }
@@ -32,14 +32,22 @@ internal static class MetadataRelief
         }
     }
 
-    private static List<long> Choose(TableMetadata table)
+    /// <summary>
+    /// An unbroken run from the start of the history. Iceberg's Java library would take a snapshot that stays before a
+    /// hole for one that was rolled back, and delete its files although the table still has them.
+    /// </summary>
+    private static List<long> Choose(TableMetadata table, long nowMs)
     {
-        var own = table.Snapshots.Where(IsOwn).OrderBy(snapshot => snapshot.SequenceNumber)
-            .Select(snapshot => snapshot.Id).ToList();
+        if (bool.TryParse(table.Properties.GetValueOrDefault("gc.enabled"), out var isAllowed) && !isAllowed)
+        {
+            return [];
+        }
 
-        // After a rollback, the snapshot with the table's offsets may be any of them.
-        var offsets = table.Ancestry.Where(IsOwn).Take(1).Select(snapshot => snapshot.Id);
-        return [.. own.Except(table.NamedSnapshotIds.Concat(offsets)).Take(Math.Min(own.Count / 5, SnapshotsPerRun))];
+        // The newest of FastLog's own has the table's offsets.
+        var older = table.Ancestry.SkipWhile(snapshot => !IsOwn(snapshot)).Skip(1).Reverse().ToList();
+        var run = older.TakeWhile(snapshot => !table.NamedSnapshotIds.Contains(snapshot.Id)
+            && nowMs - snapshot.TimestampMs >= UpkeepRules.SnapshotRetention.TotalMilliseconds);
+        return [.. run.Take(Math.Min(older.Count / 5, SnapshotsPerRun)).Select(snapshot => snapshot.Id)];
     }
 
     private static bool IsOwn(Snapshot snapshot) =>

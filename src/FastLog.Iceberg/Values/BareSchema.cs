@@ -8,12 +8,14 @@ namespace FastLog.Iceberg.Values;
 /// <summary>The shape that a table's options give to values without a schema id. For one thread at a time.</summary>
 internal sealed class BareSchema(NamedSchema named, SchemaRegistryClient? registry, TimeProvider time)
 {
-    // Short, because a record with a field that this version lacks may be rejected for good.
+    // Short, because a property of JSON that this version lacks gets no column.
     private static readonly TimeSpan LatestLifetime = TimeSpan.FromSeconds(1);
 
     private ValueShape? _shape;
     private long _loadedAt;
     private bool _isUsed;
+
+    public bool FollowsLatest => named is { Subject: not null, Version: null };
 
     /// <summary>Avro may begin with any bytes. Neither JSON nor Protobuf begins with the zero of a schema id.</summary>
     public bool AppliesTo(ReadOnlySpan<byte> value, ReadOnlySpan<byte> idHeader) =>
@@ -22,8 +24,7 @@ internal sealed class BareSchema(NamedSchema named, SchemaRegistryClient? regist
     /// <summary>Null if <see cref="LoadAsync"/> must come first. What that has loaded is used at least once.</summary>
     public ValueShape? Find()
     {
-        var isStale = _isUsed && named is { Subject: not null, Version: null }
-            && time.GetElapsedTime(_loadedAt) > LatestLifetime;
+        var isStale = _isUsed && FollowsLatest && time.GetElapsedTime(_loadedAt) > LatestLifetime;
         _isUsed = true;
         return isStale ? null : _shape;
     }

@@ -23,6 +23,7 @@ internal sealed class TableAppender
     private readonly RecordBinder _binder;
     private PendingRows _rows;
     private PendingRows _rejected;
+    private long _fetchesCount;
 
     public TableAppender(TableContext context, TablePair tables)
     {
@@ -50,6 +51,9 @@ internal sealed class TableAppender
 
     private bool HasTooManyFiles => _rows.FilesCount >= FilesMax || _rejected.FilesCount >= RejectedFilesMax;
 
+    /// <summary>Says that the next records may be newer than what the registry last answered.</summary>
+    public void BeginFetch() => _fetchesCount++;
+
     /// <summary>Adds a row to one of the tables. False if <see cref="PrepareAsync"/> must come first.</summary>
     public bool TryAppend(int partition, int leaderEpoch, in RecordView record)
     {
@@ -71,6 +75,11 @@ internal sealed class TableAppender
 
         if ((binding.Reason ?? _rows.Add(partition, record, binding)) is { } reason)
         {
+            if (_binder.TryUnbind(record, _fetchesCount))
+            {
+                return false;
+            }
+
             _rejected.AddRejected(partition, record, reason);
             Advance.Rejected++;
         }

@@ -61,8 +61,8 @@ internal sealed class TableWriter : IAsyncDisposable
             var (lake, isFirst) = (_context.Lake, Condition.Partitions.Any(name => name.Partition == 0));
             if (isFirst && lake.Limits.IsPressing(Condition.MetadataBytes))
             {
-                await MetadataRelief.RunAsync(lake, Definition.Name, cancellationToken);
-                await MetadataRelief.RunAsync(lake, Definition.RejectedName, cancellationToken);
+                await MetadataRelief.RunAsync(lake, Definition.Name, _context.NowMs, cancellationToken);
+                await MetadataRelief.RunAsync(lake, Definition.RejectedName, _context.NowMs, cancellationToken);
             }
 
             // All other upkeep of a REST catalog's tables is their owner's.

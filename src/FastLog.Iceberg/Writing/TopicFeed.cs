@@ -153,6 +153,7 @@ internal sealed class TopicFeed(
     private async Task AppendAsync(FetchedRecords fetched)
     {
         RequireSameTopic(fetched.TopicId);
+        appender.BeginFetch();
         var partition = new TopicAndPartition(fetched.Topic, fetched.Partition);
         try
         {

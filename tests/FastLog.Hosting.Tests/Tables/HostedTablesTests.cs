@@ -92,7 +92,9 @@ public sealed class HostedTablesTests : IDisposable
         Assert.Equal("invalid_client", await LogInAsync(engine, Exchange));
         Assert.Equal("unsupported_grant_type", await LogInAsync(engine, "password"));
         Assert.Null(await LogInAsync(engine, "client_credentials&client_id=bob&client_secret=b"));
-        Assert.Null(await LogInAsync(engine, Exchange));
+        var token = engine.DefaultRequestHeaders.Authorization!.Parameter;
+        Assert.Equal("invalid_request", await LogInAsync(engine, $"{Exchange}&subject_token=another"));
+        Assert.Null(await LogInAsync(engine, $"{Exchange}&subject_token={token}"));
         Assert.Empty(await ListAsync(engine));
         Assert.Null(await LogInAsync(admin, "client_credentials"));
         Assert.Equal(HttpStatusCode.OK, await StatusAsync(admin, "GET", Orders));

@@ -108,6 +108,18 @@ public sealed class SchemaEvolutionTests
     }
 
     [Fact]
+    public void A_name_with_dots_does_not_become_a_reserved_one() => Assert.Equal(
+        "1 value_kafka_timestamp_day, 2 value__file", After([Named("kafka.timestamp.day"), Named(".file")]));
+
+    [Fact]
+    public void A_field_with_two_types_keeps_both_columns_when_it_is_renamed()
+    {
+        Assert.Equal("1 b, 2 a_double", After([Named("a")], Real(Named("a")), Real(Named("b", "a")), Real(Named("b"))));
+
+        static Field[] Real(Field field) => [field with { Type = PrimitiveType.Double }];
+    }
+
+    [Fact]
     public void A_column_in_lower_case_stays_with_its_own_field()
     {
         var (rules, both) = (new ColumnRules(IsLowerCase: true), StructOf(Named("userid"), Named("userId")));

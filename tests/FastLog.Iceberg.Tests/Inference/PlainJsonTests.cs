@@ -102,6 +102,17 @@ public sealed class PlainJsonTests : IDisposable
     }
 
     [Fact]
+    public async Task A_long_array_whose_list_has_grown_wide_is_kept_as_text()
+    {
+        var wide = string.Join(',', Enumerable.Range(0, 260).Select(index => $"'p{index}':1"));
+        var items = $"[{string.Join(',', Enumerable.Repeat("{}", 4_000))}]";
+
+        await WriteAsync($"{{'a':[{{{wide}}}]}}", $"{{'a':{items}}}");
+
+        Assert.Equal($"{{_other: {{'a': '{items}'}}}}", (await _lake.ShowAsync())[1]);
+    }
+
+    [Fact]
     public async Task A_catalog_that_refuses_columns_rejects_no_record()
     {
         var appender = await _lake.OpenAsync(ValueMode.Json);

@@ -90,11 +90,10 @@ public sealed class TableOptionsTests : IDisposable
     {
         _lake.Schemas.Add(Proto("message M { message In { int32 a = 1; } }"));
         var appender = await _lake.OpenAsync(Typed(new(SchemaType.Protobuf) { Subject = "s", Message = "In" }));
-        await TestLake.FeedAsync(appender, [new(0, [8, 7]), new(1, TestLake.Narrow)]);
+        await TestLake.FeedAsync(appender, [new(0, [8, 7]), new(1, TestLake.Narrow), new(2, [0xFF])]);
 
         _lake.Schemas.Add(Proto("message M { message In { int32 a = 1; int32 b = 2; } }"));
-        _clock.Advance(TimeSpan.FromSeconds(2));
-        await TestLake.FeedAsync(appender, [new(2, [8, 7, 16, 9])]);
+        await TestLake.FeedAsync(appender, [new(3, [8, 7, 16, 9])]);
 
         string[] rows =
         [

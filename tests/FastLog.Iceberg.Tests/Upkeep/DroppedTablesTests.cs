@@ -1,3 +1,4 @@
+using FastLog.Iceberg.Administration;
 using FastLog.Iceberg.Catalogs;
 using FastLog.Iceberg.State;
 using FastLog.Iceberg.Tests.Catalogs;
@@ -20,6 +21,20 @@ public sealed class DroppedTablesTests
     private TableLedger Ledger => field ??= new(_log);
 
     private OwnCatalog Catalog => field ??= new(Ledger, _files, MemoryCatalog.Folder, _clock);
+
+    [Fact]
+    public async Task Without_a_worker_a_drop_still_leaves_an_earlier_release_no_pointer_to_follow()
+    {
+        await Catalog.CreateAsync(Name, SmallTable.New, Token);
+        using var stop = new CancellationTokenSource();
+
+        var dropping = new TableAdmin(Ledger, _clock).DropAsync(Name, stop.Token);
+
+        await Wait.UntilAsync(async () =>
+            await Ledger.ReadAsync(Token) is { Drops.Count: 1 } state && !state.ObsoletePointersOf(Name).Any());
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => dropping);
+    }
 
     [Fact]
     public async Task A_late_commit_neither_revives_a_dropped_table_nor_harms_its_successor()

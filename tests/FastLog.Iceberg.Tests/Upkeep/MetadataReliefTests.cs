@@ -33,31 +33,38 @@ public sealed class MetadataReliefTests : IDisposable
     }
 
     [Fact]
-    public async Task Close_to_the_limit_the_oldest_snapshots_go_that_nothing_names()
+    public async Task Close_to_the_limit_the_oldest_snapshots_go_and_leave_no_hole()
     {
         var appender = await _lake.OpenAsync();
-        for (var commit = 0; commit < 10; commit++)
+        for (var commit = 0; commit < 15; commit++)
         {
             await TestLake.FeedAsync(appender, [new(0, [])]);
         }
 
         var ids = appender.Tables.Main.Snapshots.Select(snapshot => snapshot.Id).ToList();
-        var table = (appender.Tables.Main with { CurrentSnapshotId = ids[2] }).ToJson();
+        var table = appender.Tables.Main.ToJson();
+        table["snapshots"]![1]!["summary"] = new JsonObject { ["operation"] = "replace" };
+        Assert.Empty(await ExpireAsync());
+
+        _clock.Advance(2 * UpkeepRules.SnapshotRetention);
+        Assert.Empty(await ExpireAsync(usedPercent: 79));
+        Assert.Equal(ids[..3], await ExpireAsync());
+
         table["refs"]!["audit"] = new JsonObject { ["snapshot-id"] = ids[1], ["type"] = "tag" };
-        table["snapshots"]![3]!["summary"] = new JsonObject { ["operation"] = "delete" };
-        var loaded = new JsonObject { ["metadata"] = table }.ToJsonString();
+        Assert.Equal(ids[..1], await ExpireAsync());
 
-        Assert.Equal("", await LastBodyAsync(2 * loaded.Length));
-        var updates = JsonNode.Parse(await LastBodyAsync(loaded.Length))!["updates"]!.AsArray();
-        Assert.Equal([ids[0], ids[4]], updates.Select(update => (long)update!["snapshot-ids"]!.AsArray().Single()!));
+        table["properties"]!["gc.enabled"] = "false";
+        Assert.Empty(await ExpireAsync());
 
-        async Task<string> LastBodyAsync(int bytesMax)
+        async Task<List<long>> ExpireAsync(int usedPercent = 80)
         {
+            var loaded = new JsonObject { ["metadata"] = table.DeepClone() }.ToJsonString();
             var server = new ScriptedServer().Then(200).Then(200, loaded).Then(200, loaded);
             var catalog = new RestCatalog(new(Config(), new(), _clock, server), null, "fastlog", folder: null);
-            using var lake = new Lake(catalog, _lake.Files) { Limits = new(bytesMax) };
-            await MetadataRelief.RunAsync(lake, TestLake.Name, Token);
-            return server.Requests[^1].Body;
+            using var lake = new Lake(catalog, _lake.Files) { Limits = new(loaded.Length * 100 / usedPercent) };
+            await MetadataRelief.RunAsync(lake, TestLake.Name, _clock.GetUtcNow().ToUnixTimeMilliseconds(), Token);
+            var updates = server.Requests.Skip(2).SelectMany(sent => JsonNode.Parse(sent.Body)!["updates"]!.AsArray());
+            return [.. updates.Select(update => (long)update!["snapshot-ids"]!.AsArray().Single()!)];
         }
     }
 

@@ -76,6 +76,7 @@ internal sealed class TestLake : IDisposable
     public static async Task FeedAsync(TableAppender appender, IEnumerable<TestRecord> records, int partition = 0)
     {
         var (all, first) = (records.ToList(), appender.Advance.PositionOf(partition).Offset);
+        appender.BeginFetch();
         while (appender.Advance.PositionOf(partition).Offset is var offset && offset < first + all.Count)
         {
             var index = (int)(offset - first);

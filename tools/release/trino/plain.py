@@ -52,4 +52,6 @@ def compare(trino, servers, schema):
         assert engines.comparable(row["kafka_key_fields"]) == json.loads(record.key()), row
     for column in "id", "price", "added", "buyer.age", "kafka_key_fields.shop":
         check.check_filter(trino, TOPIC, rows, column)
+    price = "coalesce(price, try_cast(element_at(_other, 'price') AS double))"
+    assert trino.query(f"SELECT max({price}) AS most FROM {TOPIC}") == [{"most": 2.0 ** 53}], "the manual's query"
     return len(rows)
