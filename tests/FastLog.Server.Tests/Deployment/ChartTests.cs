@@ -1,6 +1,9 @@
+using System.Buffers.Text;
 using System.Diagnostics;
+using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using FastLog.Cluster.Health;
 using FastLog.Configs;
 using FastLog.Security;
 using FastLog.Server.Commands;
@@ -25,6 +28,7 @@ public sealed class ChartTests : IDisposable
         ["CLUSTER_ID"] = "made-up",
         ["VOTERS"] = "0@logs-0.nodes:9093,1@logs-1.nodes:9093,2@logs-2.nodes:9093",
         ["SAFE_WAIT_SECONDS"] = "120",
+        ["STOP_WITHOUT_IDENTITY"] = "true",
     };
 
     [Theory]
@@ -138,6 +142,32 @@ public sealed class ChartTests : IDisposable
         Assert.Equal(exitCode == 0 ? "" : "cluster safe-to-stop 2 --wait 0", string.Join(' ', last));
     }
 
+    [Theory]
+    [InlineData(1, "503", "true", true)]
+    [InlineData(1, "503", "false", false)]
+    [InlineData(1, null, "true", false)]
+    [InlineData(99_999_999_999, "503", "true", false)]
+    public async Task The_stop_hook_gives_up_when_the_store_fails_after_its_token_expired(
+        long expiry, string? problem, string isWanted, bool givesUp)
+    {
+        var file = _variables["AZURE_FEDERATED_TOKEN_FILE"] = $"{_scratch.Path}/token";
+        var claims = Base64Url.EncodeToString(Encoding.UTF8.GetBytes($$"""{"aud":"???>>>","exp":{{expiry}}}"""));
+        await File.WriteAllTextAsync(file, $"header.{claims}.signature");
+        _variables["HEALTH"] = UploadFacts.Check([new(2, problem, [("t-0", 0)])]).Single().Reason;
+        (_variables["RESOLVED"], _variables["STOP_WITHOUT_IDENTITY"]) = ("*", isWanted);
+
+        var last = await RunAsync("stop.sh", CommandLine.FailedExitCode, exitCode: 1);
+
+        Assert.Equal(givesUp ? "" : "cluster safe-to-stop 2 --wait 0", string.Join(' ', last));
+    }
+
+    [Theory]
+    [InlineData("Containerfile")]
+    [InlineData("chart/files/stop.sh")]
+    [InlineData("chart/files/rack.sh")]
+    public void No_probe_goes_through_a_proxy(string file) =>
+        Assert.Contains("--noproxy", Assert.Single(Regex.Matches(Packaging.Read(file), @"curl\W+-f.*")).Value);
+
     [Fact]
     public void Every_key_that_the_templates_write_has_an_effect()
     {
@@ -191,7 +221,7 @@ public sealed class ChartTests : IDisposable
     private async Task<string[]> RunAsync(string script, int answer = 0, int exitCode = 0)
     {
         var stubs = $$"""
-            fastlog() { printf '%s\n' "$@"; return {{answer}}; }
+            fastlog() { [ "$2" != health ] || echo "$HEALTH"; printf '%s\n' "$@"; return {{answer}}; }
             curl() { true; }
             getent() { [[ $2 == $RESOLVED ]]; }
             sleep() { SECONDS=$((SECONDS + 100000)); }

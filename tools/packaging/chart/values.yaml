@@ -119,6 +119,8 @@ shutdown:
   safeWaitSeconds: 604800
   # How long it may then take to hand over its partitions and sync its logs.
   stopSeconds: 120
+  # Kubernetes does not renew a waiting pod's cloud token. True ends the wait once that breaks tiered storage.
+  stopWithoutIdentity: true
 
 # True lets an upgrade remove brokers that hold replicas, skip a step of tls.migration, or begin while a pod is down.
 skipUpgradeChecks: false
@@ -154,6 +156,7 @@ serviceMonitor:
 podAnnotations: {}
 podLabels: {}
 priorityClassName: ""
+# On OpenShift, which assigns the ids itself, set runAsUser, runAsGroup and fsGroup to null.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 9092

@@ -56,7 +56,7 @@ def image_of(executable):
     return f"{layer}:/", {
         "User": "9092:9092", "WorkingDir": "/var/lib/fastlog",
         "Env": ["PATH=/opt/fastlog:/usr/bin:/bin", "FASTLOG_FROM_ENVIRONMENT=true", f"DOTNET_ROOT={runtime}"],
-        "Healthcheck": {"Test": ["CMD", "curl", "-fsS", "http://127.0.0.1:9644/ready"]}}
+        "Healthcheck": {"Test": ["CMD", "curl", "-fsS", "--noproxy", "*", "http://127.0.0.1:9644/ready"]}}
 
 
 def publish(addresses):

@@ -14,6 +14,22 @@ is_service_gone() {
   ! getent hosts "$NODES_DOMAIN" >/dev/null && getent hosts "kubernetes.default.${NODES_DOMAIN#*.*.}" >/dev/null
 }
 
+# The kubelet stops renewing the tokens of a terminating pod, so only a new pod can reach the object store again.
+has_lost_identity() {
+  local file expiry
+  for file in "${AZURE_FEDERATED_TOKEN_FILE:-}" "${AWS_WEB_IDENTITY_TOKEN_FILE:-}" \
+    "${AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE:-}"; do
+    [ -r "$file" ] || continue
+    # base64 complains of a token's missing padding, but decodes it.
+    expiry=$(cut -d . -f 2 "$file" | tr _- /+ | base64 -d 2>/dev/null | sed -nE 's/.*"exp": *([0-9]+).*/\1/p') || true
+    if [ -n "$expiry" ] && [ "$expiry" -lt "$(date +%s)" ]; then
+      # Cached credentials can outlast the token by hours.
+      [[ $(fastlog cluster health 2>&1) != *"tiered storage fails on broker $id:"* ]] || return 0
+    fi
+  done
+  return 1
+}
+
 misses=0
 while [ "$misses" -lt 3 ] && is_serving; do
   left=$((SAFE_WAIT_SECONDS > SECONDS ? SAFE_WAIT_SECONDS - SECONDS : 0)) code=0
@@ -22,6 +38,11 @@ while [ "$misses" -lt 3 ] && is_serving; do
   [ "$code" -ne 3 ] || code=0
   if [ "$code" -eq 0 ] || [ "$SECONDS" -ge "$SAFE_WAIT_SECONDS" ]; then
     echo "$report"
+    exit "$code"
+  fi
+
+  if [ "${STOP_WITHOUT_IDENTITY:-true}" = true ] && has_lost_identity; then
+    echo "Stopping although the cluster needs this node: its cloud token has expired, and tiered storage fails." >&2
     exit "$code"
   fi
 

@@ -79,6 +79,8 @@ containers:
         value: {{ include "fastlog.nodeProtocol" $top }}
       - name: CLIENT_PROTOCOL
         value: {{ include "fastlog.clientProtocol" $top }}
+      - name: STOP_WITHOUT_IDENTITY
+        value: {{ ne (toString $values.shutdown.stopWithoutIdentity) "false" | quote }}
       - name: SAFE_WAIT_SECONDS
         value: {{ $values.shutdown.safeWaitSeconds | int | quote }}
       - name: FASTLOG_BOOTSTRAP_SERVER

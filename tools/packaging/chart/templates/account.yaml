@@ -7,6 +7,8 @@ metadata:
   {{- $annotations := merge dict ((.Values.serviceAccount).annotations | default dict) }}
   {{- if eq ((.Values.azure).identity | default "") "workload" }}
   {{- $_ := set $annotations "azure.workload.identity/client-id" .Values.azure.clientId }}
+  {{- /* A day in place of an hour, because the token of a pod that waits to stop is not renewed. */}}
+  {{- $_ := merge $annotations (dict "azure.workload.identity/service-account-token-expiration" "86400") }}
   {{- end }}
   {{- with $annotations }}
   annotations: {{ toJson . }}
