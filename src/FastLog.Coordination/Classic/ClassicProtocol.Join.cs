@@ -1,3 +1,4 @@
+using FastLog.Coordination.Groups;
 using FastLog.Coordination.Runtime;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -181,6 +182,12 @@ public sealed partial class ClassicProtocol
             return;
         }
 
+        // During a rebalance all members rejoin, and none of them is its cause.
+        if (group.State != ClassicGroupState.PreparingRebalance)
+        {
+            group.Rebalances.Note(join.Turn.WallMs, Rebalance.Of(RebalanceCause.Rejoined, member, join.Request.Reason));
+        }
+
         UpdateAndPark(group, join, member);
         RebalanceOrCompleteJoin(join.Turn, group);
     }
@@ -208,6 +215,7 @@ public sealed partial class ClassicProtocol
 
         group.AddMember(request.ProtocolType, member);
         member.Session!.Set(join.Turn.NowMs + NewMemberJoinTimeoutMs);
+        group.Rebalances.Note(join.Turn.WallMs, Rebalance.Of(RebalanceCause.Joined, member, request.Reason));
         RebalanceOrCompleteJoin(join.Turn, group);
     }
 

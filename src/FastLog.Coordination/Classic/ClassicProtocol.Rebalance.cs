@@ -1,3 +1,4 @@
+using FastLog.Coordination.Groups;
 using FastLog.Coordination.Runtime;
 using FastLog.Protocol;
 
@@ -84,6 +85,7 @@ public sealed partial class ClassicProtocol
         group.InitialDelay = null;
         foreach (var member in group.Members.Where(static member => member is { Join: null, InstanceId: null }).ToList())
         {
+            group.Rebalances.Note(turn.WallMs, Rebalance.Of(RebalanceCause.TooSlow, member));
             group.Remove(member.Id);
         }
 
@@ -133,6 +135,7 @@ public sealed partial class ClassicProtocol
 
         foreach (var member in group.Members.Where(static member => member.IsSyncPending).ToList())
         {
+            group.Rebalances.Note(turn.WallMs, Rebalance.Of(RebalanceCause.TooSlow, member));
             group.Remove(member.Id);
         }
 

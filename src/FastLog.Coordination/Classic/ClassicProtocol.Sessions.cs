@@ -1,3 +1,4 @@
+using FastLog.Coordination.Groups;
 using FastLog.Coordination.Runtime;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -55,7 +56,7 @@ public sealed partial class ClassicProtocol
         }
         else if (origin.ApiVersion < 3)
         {
-            response.ErrorCode = Leave(turn, group, request.MemberId, null);
+            response.ErrorCode = Leave(turn, group, request.MemberId, instanceId: null, reason: null);
         }
         else
         {
@@ -64,7 +65,7 @@ public sealed partial class ClassicProtocol
                 var told = response.Members.Add();
                 told.MemberId = identity.MemberId;
                 told.GroupInstanceId = identity.GroupInstanceId;
-                told.ErrorCode = Leave(turn, group, identity.MemberId, identity.GroupInstanceId);
+                told.ErrorCode = Leave(turn, group, identity.MemberId, identity.GroupInstanceId, identity.Reason);
             }
         }
 
@@ -79,7 +80,7 @@ public sealed partial class ClassicProtocol
         }
     }
 
-    private static ErrorCode Leave(Turn turn, ClassicGroup? group, string memberId, string? instanceId)
+    private static ErrorCode Leave(Turn turn, ClassicGroup? group, string memberId, string? instanceId, string? reason)
     {
         if (group is null)
         {
@@ -105,7 +106,9 @@ public sealed partial class ClassicProtocol
         var error = group.CheckMember(memberId, instanceId);
         if (error == ErrorCode.None)
         {
-            RemoveMember(turn, group, group.FindMember(memberId)!);
+            var member = group.FindMember(memberId)!;
+            group.Rebalances.Note(turn.WallMs, Rebalance.Of(RebalanceCause.Left, member, reason));
+            RemoveMember(turn, group, member);
         }
 
         return error;
@@ -119,6 +122,7 @@ public sealed partial class ClassicProtocol
             return;
         }
 
+        group.Rebalances.Note(turn.WallMs, Rebalance.Of(RebalanceCause.SessionExpired, member));
         RemoveMember(turn, group, member);
         RebalanceOrCompleteJoin(turn, group);
     }

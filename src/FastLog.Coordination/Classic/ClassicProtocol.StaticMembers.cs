@@ -1,3 +1,4 @@
+using FastLog.Coordination.Groups;
 using FastLog.Coordination.Runtime;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -22,6 +23,7 @@ public sealed partial class ClassicProtocol
             return;
         }
 
+        group.Rebalances.Note(join.Turn.WallMs, Rebalance.Of(RebalanceCause.Joined, member, join.Request.Reason));
         group.ParkJoin(member, join.ToWaiting());
 
         // While the leader assigns there must be a rebalance: it knows the old member id only, and would leave the new one

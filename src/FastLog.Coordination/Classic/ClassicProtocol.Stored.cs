@@ -1,3 +1,4 @@
+using FastLog.Coordination.Groups;
 using FastLog.Coordination.Runtime;
 using FastLog.Protocol.Messages;
 
@@ -78,6 +79,7 @@ public sealed partial class ClassicProtocol
         Resume(turn, group, members);
         if (group.Members.Count > 0)
         {
+            group.Rebalances.Note(turn.WallMs, new(RebalanceCause.ProtocolChanged));
             PrepareRebalance(turn, group);
         }
     }
@@ -104,6 +106,7 @@ public sealed partial class ClassicProtocol
 
         if (group.Members.Count > context.Options.ClassicMembersMax)
         {
+            group.Rebalances.Note(turn.WallMs, new(RebalanceCause.GroupTooLarge));
             PrepareRebalance(turn, group);
         }
     }

@@ -1,3 +1,4 @@
+using FastLog.Coordination.Groups;
 using FastLog.Coordination.Runtime;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -109,6 +110,7 @@ public sealed partial class ClassicProtocol
         turn.OnRefused((refusal, error) =>
         {
             ResetAssignments(refusal, group, error);
+            group.Rebalances.Note(refusal.WallMs, new(RebalanceCause.NotStored));
             PrepareRebalance(refusal, group);
         });
     }

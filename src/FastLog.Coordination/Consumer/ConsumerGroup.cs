@@ -20,7 +20,7 @@ public sealed partial class ConsumerGroup : Group
         : base(id)
     {
         _protocol = protocol;
-        _sessions = new(protocol.Context.Deadlines, (turn, memberId) => protocol.Expire(turn, this, memberId));
+        _sessions = new(protocol.Context.Deadlines, (turn, id, cause) => protocol.Expire(turn, this, id, cause));
         State = new GroupState(id);
     }
 

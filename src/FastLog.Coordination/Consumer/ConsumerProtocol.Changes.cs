@@ -1,4 +1,5 @@
 using FastLog.Coordination.Assignors;
+using FastLog.Coordination.Groups;
 using FastLog.Coordination.Runtime;
 using FastLog.Protocol;
 
@@ -55,7 +56,19 @@ public sealed partial class ConsumerProtocol
         var isDue = needsEpoch || before is null || !before.Metadata.SubscribesLike(metadata)
             || before.Metadata.ServerAssignor != metadata.ServerAssignor
             || (before.Metadata.RackId ?? "") != (metadata.RackId ?? "");
+        var epoch = draft.State.GroupEpoch;
         MoveEpoch(isDue, turn, draft, withRegexes);
+        if (draft.State.GroupEpoch > epoch)
+        {
+            var cause = before is null ? RebalanceCause.Joined
+                : needsEpoch ? RebalanceCause.Rejoined
+                : RebalanceCause.MemberChanged;
+            var rebalance = isDue
+                ? new Rebalance(cause, memberId, metadata.ClientId, metadata.ClientHost)
+                : new Rebalance(RebalanceCause.TopicsChanged);
+            draft.WriteFirst(committing => rebalance.NoteWhenAppended(committing, Context, draft.GroupId));
+        }
+
         if (draft.State.GroupEpoch > draft.State.AssignmentEpoch)
         {
             TargetAssignment.Update(draft, _assignors, turn.Topics);
@@ -72,7 +85,7 @@ public sealed partial class ConsumerProtocol
         // The hash also covers the racks of replicas, which matter only to members that have a rack.
         var hash = SubscriptionResolver.HashOf(draft.State, turn);
         moves |= hash != draft.State.TopicsHash
-            && draft.State.TopicsHash != Groups.MetadataHash.None
+            && draft.State.TopicsHash != MetadataHash.None
             && draft.State.Members.Values.Any(member => !string.IsNullOrEmpty(member.Metadata.RackId));
         if (moves || hash != draft.State.TopicsHash)
         {
@@ -102,11 +115,14 @@ public sealed partial class ConsumerProtocol
     /// Removes members. The target assignment of those who stay is computed at the next heartbeat, since more may
     /// leave until then. If only classic members stay, the group may become a classic one.
     /// </summary>
-    private void Remove(Turn turn, ConsumerGroup group, IReadOnlyCollection<string> memberIds)
+    private void Remove(Turn turn, ConsumerGroup group, IReadOnlyCollection<string> memberIds, Rebalance why)
     {
         var draft = new GroupDraft(group.State.Clone());
         foreach (var memberId in memberIds)
         {
+            var metadata = group.State.Find(memberId)?.Metadata;
+            (why with { MemberId = memberId, ClientId = metadata?.ClientId, ClientHost = metadata?.ClientHost })
+                .NoteWhenAppended(turn, Context, group.Id);
             foreach (var record in GroupTombstones.Of(draft.GroupId, memberId))
             {
                 draft.Write(record);

@@ -1,3 +1,4 @@
+using FastLog.Coordination.Groups;
 using FastLog.Coordination.Runtime;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -97,7 +98,8 @@ public sealed partial class ConsumerProtocol
 
         if (leaving.Count > 0)
         {
-            Remove(turn, group!, leaving);
+            var reason = request.Members.FirstOrDefault()?.Reason;
+            Remove(turn, group!, leaving, new(RebalanceCause.Left) { ClientReason = reason });
         }
 
         turn.Answer(reply, response);

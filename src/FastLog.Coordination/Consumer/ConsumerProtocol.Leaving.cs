@@ -1,3 +1,4 @@
+using FastLog.Coordination.Groups;
 using FastLog.Coordination.Runtime;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -44,7 +45,7 @@ public sealed partial class ConsumerProtocol
         }
         else
         {
-            Remove(turn, group, [known.Id]);
+            Remove(turn, group, [known.Id], new(RebalanceCause.Left));
         }
 
         turn.Answer(reply, new ConsumerGroupHeartbeatResponse

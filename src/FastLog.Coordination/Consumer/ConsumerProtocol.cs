@@ -1,3 +1,4 @@
+using FastLog.Coordination.Groups;
 using FastLog.Coordination.Runtime;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -101,13 +102,13 @@ public sealed partial class ConsumerProtocol
     internal string AssignorNameOf(ConsumerGroup group) => _assignors.For(group.State).Name;
 
     /// <summary>Removes a member that was silent for too long, or did not give partitions up in time.</summary>
-    internal void Expire(Turn turn, ConsumerGroup group, string memberId)
+    internal void Expire(Turn turn, ConsumerGroup group, string memberId, RebalanceCause cause)
     {
         // A group that was replaced or unloaded has cleared its deadlines, so this check should never fail; it costs
         // little.
         if (ReferenceEquals(FindGroup(group.Id), group) && group.State.Find(memberId) is not null)
         {
-            Remove(turn, group, [memberId]);
+            Remove(turn, group, [memberId], new(cause));
         }
     }
 

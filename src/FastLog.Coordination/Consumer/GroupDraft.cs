@@ -23,7 +23,8 @@ internal sealed class GroupDraft(GroupState state)
     }
 
     /// <summary>
-    /// Writes records of another group before this group's: the tombstones of the classic group that it replaces.
+    /// Runs at the commit, before this group's records are written: for the tombstones of the group that it replaces,
+    /// and for whatever else must not happen if the request is refused.
     /// </summary>
     public void WriteFirst(Action<Turn> write) => _writtenFirst.Add(write);
 

@@ -1,3 +1,4 @@
+using FastLog.Coordination.Groups;
 using FastLog.Coordination.Runtime;
 
 namespace FastLog.Coordination.Consumer;
@@ -5,7 +6,7 @@ namespace FastLog.Coordination.Consumer;
 /// <summary>The sessions of one group's members.</summary>
 /// <param name="deadlines">The shard's deadlines.</param>
 /// <param name="expire">Removes the member of that id: it was silent or slow.</param>
-internal sealed class MemberSessions(DeadlineQueue deadlines, Action<Turn, string> expire)
+internal sealed class MemberSessions(DeadlineQueue deadlines, Action<Turn, string, RebalanceCause> expire)
 {
     private readonly Dictionary<string, MemberSession> _sessions = new(StringComparer.Ordinal);
 
@@ -31,6 +32,8 @@ internal sealed class MemberSessions(DeadlineQueue deadlines, Action<Turn, strin
         _sessions.Clear();
     }
 
-    private MemberSession Open(string memberId) =>
-        _sessions[memberId] = new(deadlines, turn => expire(turn, memberId), turn => expire(turn, memberId));
+    private MemberSession Open(string memberId) => _sessions[memberId] = new(
+        deadlines,
+        turn => expire(turn, memberId, RebalanceCause.SessionExpired),
+        turn => expire(turn, memberId, RebalanceCause.TooSlow));
 }

@@ -1,3 +1,4 @@
+using FastLog.Coordination.Groups;
 using FastLog.Coordination.Runtime;
 using FastLog.Protocol;
 
@@ -24,6 +25,9 @@ public abstract class Group(string id)
 
     /// <summary>Whether it has no members.</summary>
     public abstract bool IsEmpty { get; }
+
+    /// <summary>Why it rebalanced lately.</summary>
+    internal RebalanceLog Rebalances { get; } = new();
 
     /// <summary>
     /// Whether offsets may be committed: ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, STALE_MEMBER_EPOCH,

@@ -1,4 +1,5 @@
 using FastLog.Coordination.Consumer;
+using FastLog.Coordination.Groups;
 using FastLog.Coordination.Runtime;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -147,8 +148,10 @@ public sealed class StreamsGroup : Group
     }
 
     /// <summary>Removes a member. The next heartbeat assigns its tasks, since more may leave until then.</summary>
-    internal void Remove(Turn turn, string memberId)
+    internal void Remove(Turn turn, string memberId, RebalanceCause cause)
     {
+        var metadata = State.Find(memberId)?.Metadata;
+        new Rebalance(cause, memberId, metadata?.ClientId, metadata?.ClientHost).NoteWhenAppended(turn, _context, Id);
         foreach (var record in StreamsRecords.Tombstones(Id, memberId))
         {
             turn.Write(record);

@@ -1,4 +1,5 @@
 using FastLog.Coordination.Consumer;
+using FastLog.Coordination.Groups;
 using FastLog.Coordination.Runtime;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -189,6 +190,13 @@ internal sealed class StreamsHeartbeat(
             || (IsRejoining && Reconciliation<TaskSet>.NeedsEpochToRejoin(Member.Current, _state.GroupEpoch)))
         {
             Write(StreamsRecords.GroupEpoch(group.Id, Math.Max(_state.GroupEpoch, WaitingEpoch) + 1, basis));
+            var cause = _before is null ? RebalanceCause.Joined
+                : hasMemberChanged ? RebalanceCause.MemberChanged
+                : RebalanceCause.Rejoined;
+            var rebalance = hasMemberChanged || IsRejoining
+                ? new Rebalance(cause, request.MemberId, Member.Metadata.ClientId, Member.Metadata.ClientHost)
+                : new Rebalance(RebalanceCause.TopicsChanged);
+            rebalance.NoteWhenAppended(turn, context, group.Id);
         }
     }
 

@@ -1,4 +1,5 @@
 using FastLog.Coordination.Consumer;
+using FastLog.Coordination.Groups;
 using FastLog.Coordination.Runtime;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -112,7 +113,7 @@ public sealed class StreamsProtocol(GroupContext context)
         Action<StreamsGroupHeartbeatResponse> reply)
     {
         group.ShutdownAskedBy ??= request.ShutdownApplication ? request.MemberId : null;
-        group.Remove(turn, request.MemberId);
+        group.Remove(turn, request.MemberId, RebalanceCause.Left);
         turn.Answer(
             reply,
             new StreamsGroupHeartbeatResponse { MemberId = request.MemberId, MemberEpoch = request.MemberEpoch });
