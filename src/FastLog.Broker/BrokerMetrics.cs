@@ -63,8 +63,7 @@ public sealed class BrokerMetrics : IDisposable
         if (clients is not null)
         {
             var coordination = Add(GroupMetrics.MeterName);
-            var groups = GroupMetrics.Attach(
-                coordination, clients.Coordinators.Groups, new PartitionRanges(node, time));
+            var groups = GroupMetrics.Attach(coordination, clients.Coordinators.Groups, clients.Lags);
             TransactionMetrics.Attach(coordination, clients.Coordinators.Transactions.Coordinator, time);
             ShareMetrics.Attach(coordination, clients.Coordinators.Shares);
             Attach(meter, clients.Counts);

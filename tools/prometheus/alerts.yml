@@ -3,15 +3,15 @@
 groups:
   - name: fastlog
     rules:
-      # A group's coordinator knows its offsets, and each partition's leader the high watermark. Where there are too
-      # many partitions for series of their own, the coordinator's own sum stands in.
+      # The coordinator's figure leaves out records that are deleted. Where it has none, the distance from the committed
+      # offsets to the high watermarks stands in.
       - record: group:fastlog_lag:sum
         expr: |
-          sum by (job, group) (clamp_min(
+          max by (job, group) (fastlog_group_lag_total)
+          or sum by (job, group) (clamp_min(
             max by (job, topic, partition) (fastlog_partition_high_watermark)
             - on (job, topic, partition) group_right ()
             max by (job, group, topic, partition) (fastlog_group_committed_offset), 0))
-          or sum by (job, group) (fastlog_group_lag_total)
 
       - alert: FastLogDown
         expr: up{job="fastlog"} == 0

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
+using FastLog.Broker.Lag;
 using FastLog.Coordination;
 using FastLog.Coordination.Consumer;
 using FastLog.Coordination.Streams;
@@ -8,12 +9,12 @@ namespace FastLog.Broker.Groups;
 
 /// <summary>What groups have committed against what there is to consume, read when somebody asks.</summary>
 /// <param name="coordinator">The groups.</param>
-/// <param name="ranges">The partitions that they consume.</param>
+/// <param name="lags">Measures their lag.</param>
 /// <param name="groupsMax">So many groups, the first by their ids, have figures of their own.</param>
 /// <param name="partitionsMax">Up to so many offsets have figures of their own: all of them, or with more of them
 /// none.</param>
 internal sealed class GroupGauges(
-    GroupCoordinator coordinator, PartitionRanges ranges, int groupsMax, int partitionsMax)
+    GroupCoordinator coordinator, LagWatch lags, int groupsMax, int partitionsMax)
 {
     /// <summary>Offsets committed, those found when their shards were loaded among them.</summary>
     public long CommitsCount => Sum(shard => shard.Offsets.CommitsCount);
@@ -53,6 +54,14 @@ internal sealed class GroupGauges(
         return sums.Take(groupsMax).Where(sum => sum.Value is not null).Select(sum => new Measurement<long>(
             sum.Value!.Value, new KeyValuePair<string, object?>("group", sum.Key)));
     }
+
+    /// <summary>A figure of the outlook, for the groups that are furthest behind in time.</summary>
+    public IEnumerable<Measurement<double>> OutlookByGroup(Func<Outlook, double?> read) =>
+        from one in Measure().Where(one => !one.Value.IsShared)
+            .OrderByDescending(one => one.Value.Outlook.BehindMs).Take(groupsMax)
+        let figure = read(one.Value.Outlook)
+        where figure is not null
+        select new Measurement<double>(figure.Value, new KeyValuePair<string, object?>("group", one.Key));
 
     /// <summary>Records behind the high watermark, by group and partition.</summary>
     public IEnumerable<Measurement<long>> LagByPartition() => ByPartition(ForEachKnownLag);
@@ -115,25 +124,18 @@ internal sealed class GroupGauges(
 
     private void ForEachLag(Action<string, string, int, long?> take)
     {
-        ranges.Refresh(ConsumedPartitions);
+        Measure();
         ForEachOffset((group, topic, index, offset) =>
         {
-            if (ranges.Exists(topic, index))
+            if (offset >= 0 && lags.Ranges.Exists(topic, index))
             {
-                // What retention took can be consumed no more, so it is not behind.
-                take(group, topic, index, ranges.Find(topic, index) is var (start, end)
-                    ? Math.Max(0, end - Math.Max(offset, start))
-                    : null);
+                take(group, topic, index, lags.Ranges.ReadingAt(new(topic, index, offset))?.Lag);
             }
         });
     }
 
-    private HashSet<(string Topic, int Index)> ConsumedPartitions()
-    {
-        HashSet<(string Topic, int Index)> partitions = [];
-        ForEachOffset((_, topic, index, _) => partitions.Add((topic, index)));
-        return partitions;
-    }
+    // Instruments are read synchronously.
+    private IReadOnlyDictionary<string, WatchedGroup> Measure() => lags.ReadAsync().GetAwaiter().GetResult();
 
     private long Sum(Func<GroupShard, long> count)
     {

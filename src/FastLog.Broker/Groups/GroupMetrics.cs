@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using FastLog.Broker.Lag;
 using FastLog.Coordination;
 
 namespace FastLog.Broker.Groups;
@@ -14,9 +15,9 @@ internal static class GroupMetrics
 
     /// <summary>Makes the instruments; they live as long as the meter.</summary>
     /// <returns>What they read.</returns>
-    public static GroupGauges Attach(Meter meter, GroupCoordinator groups, PartitionRanges ranges)
+    public static GroupGauges Attach(Meter meter, GroupCoordinator groups, LagWatch lags)
     {
-        var figures = new GroupGauges(groups, ranges, GroupSeriesMax, PartitionSeriesMax);
+        var figures = new GroupGauges(groups, lags, GroupSeriesMax, PartitionSeriesMax);
         meter.CreateObservableGauge(
             "fastlog.groups", figures.Groups, null, "Groups coordinated by this broker, by type and state.");
         meter.CreateObservableCounter(
@@ -27,12 +28,12 @@ internal static class GroupMetrics
             "fastlog.group.lag.total",
             figures.LagByGroup,
             null,
-            "Consumer lag: records between a group's committed offsets and the high watermarks, by group.");
+            "Consumer lag: offsets from a group's first unread records to the high watermarks, by group.");
         meter.CreateObservableGauge(
             "fastlog.group.lag",
             figures.LagByPartition,
             null,
-            "Consumer lag: records between a committed offset and the high watermark, by group and partition.");
+            "Consumer lag: offsets from the first unread record to the high watermark, by group and partition.");
         meter.CreateObservableGauge(
             "fastlog.group.committed.offset",
             figures.OffsetsByPartition,
@@ -48,6 +49,26 @@ internal static class GroupMetrics
             () => figures.HiddenOffsetsCount,
             null,
             "Committed offsets whose series are hidden because there are too many.");
+        meter.CreateObservableGauge(
+            "fastlog.group.behind",
+            () => figures.OutlookByGroup(outlook => outlook.BehindMs / 1000.0),
+            "s",
+            "Consumer lag in time: the age of a group's oldest unread record; 0 when there is none.");
+        meter.CreateObservableGauge(
+            "fastlog.group.lag.growth.per.second",
+            () => figures.OutlookByGroup(outlook => outlook.Trend == Trend.Unknown ? null : outlook.Growth),
+            null,
+            "Records a second by which a group falls behind; negative while it catches up.");
+        meter.CreateObservableGauge(
+            "fastlog.group.catch.up",
+            () => figures.OutlookByGroup(outlook => outlook.CaughtUpInMs / 1000.0),
+            "s",
+            "Time until a group that is catching up has no lag.");
+        meter.CreateObservableGauge(
+            "fastlog.group.retention.left",
+            () => figures.OutlookByGroup(outlook => outlook.OvertakenInMs / 1000.0),
+            "s",
+            "Time until retention may delete records that a group has not read; absent unless it is heading there.");
         return figures;
     }
 }

@@ -1,5 +1,4 @@
-using FastLog.Broker.Coordinators;
-using FastLog.Broker.Groups;
+using FastLog.Broker.Lag;
 using FastLog.Cluster;
 using FastLog.Protocol.Messages;
 using FastLog.Storage;
@@ -27,14 +26,14 @@ public sealed class BrokerHistory
     private readonly Dictionary<int, (TrafficPoint[] Traffic, DiskUse[] Disks)> _brokers = [];
     private readonly LagRounds _lags = new(AgeMsMax / PeriodMs, LagChangesMax);
     private readonly ClusterNode _node;
-    private readonly LagSampler _sampler;
+    private readonly LagWatch _watch;
     private readonly TimeProvider _time;
 
-    internal BrokerHistory(ClusterNode node, CoordinatorHost coordinators, TimeProvider time)
+    internal BrokerHistory(ClusterNode node, LagWatch watch, TimeProvider time)
     {
         _node = node;
         _time = time;
-        _sampler = new LagSampler(coordinators, new PartitionRanges(node, time));
+        _watch = watch;
     }
 
     private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -75,7 +74,8 @@ public sealed class BrokerHistory
     public async Task SampleAsync(CancellationToken cancellationToken)
     {
         var atMs = NowMs / PeriodMs * PeriodMs;
-        var lags = _sampler.Read();
+        var lags = (await _watch.MeasureAsync().ConfigureAwait(false))
+            .ToDictionary(group => group.Key, group => group.Value.Known);
         lock (_gate)
         {
             _lags.Add(atMs, lags);

@@ -8,6 +8,7 @@ using FastLog.Broker.Fetching;
 using FastLog.Broker.Forwarding;
 using FastLog.Broker.History;
 using FastLog.Broker.KafkaNames;
+using FastLog.Broker.Lag;
 using FastLog.Broker.Loggers;
 using FastLog.Broker.Mirrors;
 using FastLog.Broker.Nodes;
@@ -81,7 +82,8 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
         Coordinators = new CoordinatorHost(node, config, ProducerIds, BackgroundWork.OnPool, loggers, time);
         node.Coordinators.Watch(Coordinators.FindProblems);
         node.Queues.Watch(() => Coordinators.Progress);
-        History = new BrokerHistory(node, Coordinators, time);
+        Lags = new LagWatch(node, Coordinators, time);
+        History = new BrokerHistory(node, Lags, time);
         Capacity = new CapacityService(this);
         var handlers = ApiTable.CreateHandlers(api => api.OnBrokers?.Invoke(this));
         var quotas = new ClientQuotas(config.Quotas, time);
@@ -164,6 +166,9 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
 
     /// <summary>The coordinators of groups, transactions and share partitions.</summary>
     public CoordinatorHost Coordinators { get; }
+
+    /// <summary>How far groups are behind, and where they are heading.</summary>
+    public LagWatch Lags { get; }
 
     /// <summary>The last hour, for the console.</summary>
     public BrokerHistory History { get; }

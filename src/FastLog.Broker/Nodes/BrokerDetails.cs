@@ -1,6 +1,8 @@
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Lag;
 using FastLog.Broker.Listeners;
 using FastLog.Broker.Requests;
+using FastLog.Cluster.Health;
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -18,7 +20,8 @@ internal sealed class BrokerDetails(ClientService broker)
     /// <summary>Adds what the request asks for, or the error that says that the client may not see it.</summary>
     public void AddTo(DescribeClusterResponse response, DescribeClusterRequest request, in RequestContext context)
     {
-        if (((request.IncludeConnections || request.IncludeRackBytes) && !Has(context, AclOperation.Describe, response))
+        var describesBroker = request.IncludeConnections || request.IncludeRackBytes || request.IncludeBacklogs;
+        if ((describesBroker && !Has(context, AclOperation.Describe, response))
             || (request.IncludeLogLines && !Has(context, AclOperation.DescribeConfigs, response))
             || (request.HistoryOfBroker >= 0 && !context.MayBeNode() && !Has(context, AclOperation.Describe, response)))
         {
@@ -47,19 +50,29 @@ internal sealed class BrokerDetails(ClientService broker)
             broker.Racks?.AddTo(response);
         }
 
+        if (request.IncludeBacklogs)
+        {
+            response.Backlogs.AddRange(BacklogCheck.Describe(broker.Node));
+        }
+
         if (request.ActivityOfGroup is { } groupId)
         {
             AddActivity(response, groupId, context);
         }
     }
 
-    /// <summary>Adds the broker's capacity, or the error that says that the client may not see it.</summary>
-    public async ValueTask<DescribeClusterResponse> AddCapacityAsync(
-        DescribeClusterResponse response, int windowMs, RequestContext context)
+    /// <summary>Adds what has to be waited for: the broker's capacity, and the lag of groups.</summary>
+    public async ValueTask<DescribeClusterResponse> AddMeasuredAsync(
+        DescribeClusterResponse response, DescribeClusterRequest request, RequestContext context)
     {
-        if (Has(context, AclOperation.Describe, response))
+        if (request.CapacityWindowMs is > 0 and var windowMs && Has(context, AclOperation.Describe, response))
         {
             response.Capacity.Add(await broker.Capacity.DescribeAsync(context, windowMs).ConfigureAwait(false));
+        }
+
+        if (LagAnswers.AreAskedBy(request))
+        {
+            await new LagAnswers(broker, context, response).AddAsync(request).ConfigureAwait(false);
         }
 
         return response;

@@ -110,9 +110,7 @@ internal sealed class DescribeClusterHandler(IBrokerView view, DescribedNodes en
             AddAilments(response, Node);
         }
 
-        return request.CapacityWindowMs > 0 && Details is not null
-            ? Details.AddCapacityAsync(response, request.CapacityWindowMs, context)
-            : ValueTask.FromResult(response);
+        return Details?.AddMeasuredAsync(response, request, context) ?? ValueTask.FromResult(response);
     }
 
     private static void AddAilments(DescribeClusterResponse response, ClusterNode node)

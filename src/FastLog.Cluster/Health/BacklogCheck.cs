@@ -1,5 +1,6 @@
 using FastLog.Cluster.Capacity;
 using FastLog.Platform.Sharing;
+using FastLog.Protocol.Messages;
 using FastLog.Storage;
 using static System.FormattableString;
 
@@ -65,6 +66,25 @@ internal static class BacklogCheck
         from backlog in MeasuredIn(directory)
         where KeepsGrowing(backlog)
         select Of(backlog, $"{directory.DirectoryPath} of broker {node.NodeId}", RoomBytesOf(directory, backlog.Kind));
+
+    /// <summary>All backlogs of a node that are not empty, each with what health says of it.</summary>
+    public static IEnumerable<DescribeClusterResponse.DescribedBacklog> Describe(ClusterNode node) =>
+        from directory in node.LogDirectories
+        where !directory.IsOffline
+        from backlog in MeasuredIn(directory)
+        where backlog.SizeInBytes > 0
+        let check = backlog.Kind == BacklogKind.Uploads && node.Tiering?.Problem is { } problem
+            ? UploadFacts.Failure(node.NodeId, problem)
+            : KeepsGrowing(backlog) ? Of(backlog, directory.DirectoryPath, RoomBytesOf(directory, backlog.Kind))
+            : null
+        select new DescribeClusterResponse.DescribedBacklog
+        {
+            Kind = LabelOf(backlog.Kind),
+            Directory = directory.DirectoryPath,
+            Bytes = backlog.SizeInBytes,
+            Problem = check?.Reason,
+            Advice = check?.Advice,
+        };
 
     /// <param name="backlog">One that keeps growing.</param>
     /// <param name="where">Its log directory.</param>

@@ -33,16 +33,18 @@ public sealed record UploadFacts(int BrokerId, string? Problem, IReadOnlyList<(s
             ])
         : null;
 
+    internal static HealthCheck Failure(int brokerId, string problem) => HealthCheck.Warning(
+        Name,
+        $"tiered storage fails on broker {brokerId}: {problem}",
+        "Restore the broker's access to the object store; 'fastlog doctor' on that broker tests it. If an object is "
+        + "missing, compare fastlog.remote.storage.url on all brokers. Uploads resume by themselves. Until then the "
+        + "broker keeps the segments, so watch its free disk space.");
+
     private HealthCheck? Warning()
     {
         if (Problem is not null)
         {
-            return HealthCheck.Warning(
-                Name,
-                $"tiered storage fails on broker {BrokerId}: {Problem}",
-                "Test the object store with 'fastlog doctor' on that broker. If an object is missing, compare "
-                + "fastlog.remote.storage.url on all brokers. The broker keeps local segments that it "
-                + "cannot find in the object store.");
+            return Failure(BrokerId, Problem);
         }
 
         var late = Waits.Where(wait => wait.Ms > WaitMsMax).OrderByDescending(wait => wait.Ms).ToList();

@@ -28,6 +28,7 @@ internal sealed class SocketNetwork : INodeNetwork
     private readonly PeerConnections _forShareState;
     private readonly PeerConnections _forDeadLetters;
     private readonly PeerConnections _forSchemas;
+    private readonly PeerConnections _forLag;
     private readonly ClientSecurity _toBrokers;
     private readonly int _connectTimeoutMs;
 
@@ -61,6 +62,7 @@ internal sealed class SocketNetwork : INodeNetwork
         _forShareState = new PeerConnections(listenerName: null, toBrokers, _pool);
         _forDeadLetters = new PeerConnections(listenerName: null, toBrokers, _pool);
         _forSchemas = new PeerConnections(listenerName: null, toBrokers, _pool);
+        _forLag = new PeerConnections(listenerName: null, toBrokers, _pool);
         Quorum = new RaftTransport(_forQuorum);
     }
 
@@ -92,6 +94,8 @@ internal sealed class SocketNetwork : INodeNetwork
             >= ApiKey.InitializeShareGroupState and <= ApiKey.ReadShareGroupStateSummary => _forShareState,
             ApiKey.Produce or ApiKey.CreateTopics => _forDeadLetters,
             _ when request is DescribeClusterRequest call && call.SchemaTopicId != Guid.Empty => _forSchemas,
+            // This one waits for a disk.
+            _ when request is DescribeClusterRequest { UnreadFrom.Count: > 0 } => _forLag,
             _ => _forBrokers,
         };
         return connections
@@ -147,6 +151,7 @@ internal sealed class SocketNetwork : INodeNetwork
         await _forShareState.DisposeAsync().ConfigureAwait(false);
         await _forDeadLetters.DisposeAsync().ConfigureAwait(false);
         await _forSchemas.DisposeAsync().ConfigureAwait(false);
+        await _forLag.DisposeAsync().ConfigureAwait(false);
         _pool.Dispose();
     }
 

@@ -1,0 +1,28 @@
+namespace FastLog.Broker.Lag;
+
+/// <summary>Where a group's lag is heading. The names go over the wire to the client's enum LagTrend.</summary>
+internal enum Trend
+{
+    Unknown,
+    CaughtUp,
+    KeepingUp,
+    CatchingUp,
+    Steady,
+    FallingBehind,
+    Stalled,
+}
+
+/// <summary>A group's lag in time, and its future if it goes on as it did lately. Null means unknown or never.
+/// </summary>
+internal sealed record Outlook(Trend Trend, long? BehindMs)
+{
+    /// <summary>By how many records a second the lag grows; 0 without a clear direction.</summary>
+    public double Growth { get; init; }
+
+    public long? CaughtUpInMs { get; init; }
+
+    public long? OvertakenInMs { get; init; }
+
+    /// <summary>The partition in which records have waited longest for a stalled group to move.</summary>
+    public (Position Position, long Ms)? Stall { get; init; }
+}

@@ -1,0 +1,11 @@
+using FastLog.Storage.Parts;
+
+namespace FastLog.Storage;
+
+/// <content>Where a consumer's lag begins.</content>
+public sealed partial class PartitionLog
+{
+    /// <inheritdoc cref="UnreadSearch.Find"/>
+    internal (long Offset, long? TimestampMs) FindUnread(long offset, long lastStableOffset, long highWatermark) =>
+        new UnreadSearch(Set).Find(offset, lastStableOffset, highWatermark);
+}

@@ -1,0 +1,88 @@
+using FastLog.Broker.Lag;
+
+namespace FastLog.Broker.Tests.Lag;
+
+/// <summary>Producers write 100 records a second to a topic that keeps them for an hour.</summary>
+public sealed class LagCourseTests
+{
+    private readonly LagCourse _course = new();
+    private long _second = 1000;
+
+    [Fact]
+    public void A_faster_group_is_told_when_it_has_caught_up()
+    {
+        var outlooks = Run(120, second => 300 * (second - 1000));
+
+        Assert.Equal(Trend.Unknown, outlooks[0].Trend);
+        Assert.Equal(new(Trend.CatchingUp, 760_000) { Growth = -200, CaughtUpInMs = 380_000 }, outlooks[^1]);
+    }
+
+    [Fact]
+    public void A_slower_group_is_told_when_retention_overtakes_it() => Assert.Equal(
+        new(Trend.FallingBehind, 560_000) { Growth = 50, OvertakenInMs = 6_080_000 },
+        Run(120, second => 50 * second)[^1]);
+
+    [Fact]
+    public void Retention_by_size_counts_if_it_comes_first() => Assert.Equal(
+        880_000,
+        Run(120, second => 50 * second, one => one with { RetainedBytesShare = one.Lag / 1e5 })[^1].OvertakenInMs);
+
+    [Theory]
+    [InlineData(5)]
+    [InlineData(30)]
+    [InlineData(60)]
+    [InlineData(300)]
+    public void A_group_that_only_commits_seldom_keeps_up(int period)
+    {
+        Run(3 * period, Committed);
+
+        Assert.All(Run(900, Committed), outlook => Assert.Equal(Trend.KeepingUp, outlook.Trend));
+
+        long Committed(long second) => (100 * (second / period * period)) - 1;
+    }
+
+    [Fact]
+    public void The_steps_of_commits_are_no_direction() => Assert.All(
+        Run(900, second => 100 * ((second / 60 * 60) - 500))[9..],
+        outlook => Assert.Equal((Trend.Steady, null), (outlook.Trend, outlook.OvertakenInMs)));
+
+    [Fact]
+    public void A_stall_is_named_and_forgotten_when_the_group_moves()
+    {
+        var stalled = Run(120, _ => 7000)[^1];
+        var resumed = Run(30, second => 7000 + (500 * (second - 1120)))[^1];
+
+        Assert.Equal((Trend.Stalled, 2_550_000), (stalled.Trend, stalled.OvertakenInMs));
+        Assert.Equal((new Position("t", 0, 7000), 105_000), stalled.Stall);
+        Assert.Equal((Trend.CatchingUp, -400), (resumed.Trend, resumed.Growth));
+    }
+
+    [Fact]
+    public void An_old_commit_shows_a_stall_at_once_but_not_after_a_time_without_lag()
+    {
+        var waiting = new LagReading(new("t", 0, 5), 1, AgeMs: 500_000) { CommitAgeMs = 900_000 };
+
+        Assert.Equal(Trend.Stalled, _course.Add(0, [waiting]).Trend);
+        Assert.Equal(Trend.CaughtUp, _course.Add(15_000, [waiting with { Lag = 0 }]).Trend);
+        Assert.Equal(Trend.Unknown, _course.Add(30_000, [waiting]).Trend);
+    }
+
+    [Fact]
+    public void Records_that_expire_are_no_progress()
+    {
+        var outlook = Run(60, _ => 0, one => one with { Lag = 2000 - _second, Expired = one.Lag + _second - 2000 })[^1];
+
+        Assert.Equal((Trend.FallingBehind, 0), (outlook.Trend, outlook.OvertakenInMs));
+    }
+
+    private List<Outlook> Run(int seconds, Func<long, long> offsetAt, Func<LagReading, LagReading>? change = null) =>
+    [
+        .. Enumerable.Range(0, seconds / 15).Select(_ =>
+        {
+            var offset = offsetAt(_second += 15);
+            var lag = (100 * _second) - offset;
+            var reading = new LagReading(new("t", 0, offset), lag, 10 * lag) { RetainedMs = 3_600_000 - (10 * lag) };
+            return _course.Add(1000 * _second, [change?.Invoke(reading) ?? reading]);
+        }),
+    ];
+}
