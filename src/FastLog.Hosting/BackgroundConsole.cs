@@ -108,7 +108,8 @@ internal sealed class BackgroundConsole : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private static HealthRow RowOf(HealthCheck check) => new(check.Name, $"{check.Status}", check.Reason, check.Advice);
+    private static HealthRow RowOf(HealthCheck check) =>
+        new(check.Name, $"{check.Status}", check.Reason, check.Advice, check.CausedBy);
 
     private static Func<HttpReader, Task<HttpAccess>>? GuardOf(BrokerServer server)
     {

@@ -27,7 +27,7 @@ internal sealed record ClusterCapacity(IReadOnlyList<BrokerCapacity> Brokers)
                 return brokers.FirstOrDefault(broker => broker.NodeId == id) switch
                 {
                     null => Unknown(id, $"the cluster has no broker {id}"),
-                    { IsFenced: true } => Unknown(id, "the broker is fenced"),
+                    { IsFenced: true } => Unknown(id, "the broker is down"),
                     _ => await admin.DescribeCapacityAsync(id, windowMs, deadline.Token).ConfigureAwait(false),
                 };
             }

@@ -23,8 +23,18 @@ internal sealed record Resource(string Kind, string Name, double? Busy, double? 
     /// <summary>What would help if this resource were the limit.</summary>
     public string Advice { get; init; } = "";
 
-    public string Title => Name.Length > 0 ? $"{Kind} of {Name}" : Kind;
+    public string Title => Kind switch
+    {
+        DiskBytes => $"the bandwidth of disk {Name}",
+        DiskIops => $"the IOPS of disk {Name}",
+        Disk => $"disk {Name}",
+        _ => Kind,
+    };
 
-    public static string ShowRate(double bytesPerSecond) =>
-        FormattableString.Invariant($"{bytesPerSecond / 1e6:0.0} MB/s");
+    public static string ShowRate(double bytesPerSecond) => bytesPerSecond switch
+    {
+        < 1e3 => FormattableString.Invariant($"{bytesPerSecond:0} B/s"),
+        < 1e6 => FormattableString.Invariant($"{bytesPerSecond / 1e3:0.0} KB/s"),
+        _ => FormattableString.Invariant($"{bytesPerSecond / 1e6:0.0} MB/s"),
+    };
 }

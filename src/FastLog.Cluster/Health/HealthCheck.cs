@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace FastLog.Cluster.Health;
 
 /// <summary>The outcome of a check, from best to worst.</summary>
@@ -21,6 +23,11 @@ public enum HealthStatus
 public sealed record HealthCheck(string Name, HealthStatus Status, string Reason, string? Advice = null)
 {
     private const int NamesShownMax = 5;
+
+    /// <summary>The name of the check whose finding explains this one; null if this one is a cause itself.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? CausedBy { get; init; }
 
     /// <summary>A check that passed.</summary>
     public static HealthCheck Ok(string name, string reason) => new(name, HealthStatus.Ok, reason);

@@ -85,9 +85,9 @@ public sealed record HealthReport(
                 Name, "the broker is not registered", "Restart it so that it registers with the controller again."),
             { IsInControlledShutdown: true } =>
                 HealthCheck.Failed(Name, "the broker is shutting down", "Start it again when it has stopped."),
-            { IsFenced: true } =>
-                HealthCheck.Failed(Name, "the broker is fenced", "Check that its heartbeats reach the controller."),
-            _ => HealthCheck.Ok(Name, "the broker is registered and not fenced"),
+            { IsFenced: true } => HealthCheck.Failed(
+                Name, "the controller counts this broker as down", "Check that its heartbeats reach the controller."),
+            _ => HealthCheck.Ok(Name, "the broker is registered and running"),
         };
     }
 
@@ -98,7 +98,7 @@ public sealed record HealthReport(
             ? HealthCheck.Ok("log-directories", "all log directories are online")
             : HealthCheck.Failed(
                 "log-directories",
-                $"offline: {HealthCheck.Some(offline)}",
+                $"these log directories are offline: {HealthCheck.Some(offline)}",
                 "Repair or replace the disk, then restart the broker.");
     }
 
@@ -106,14 +106,14 @@ public sealed record HealthReport(
         ? HealthCheck.Ok("leaders", "every partition on this broker has a leader")
         : HealthCheck.Failed(
             "leaders",
-            $"no leader: {HealthCheck.Some(facts.Leaderless)}",
+            $"these partitions have no leader: {HealthCheck.Some(facts.Leaderless)}",
             "Run 'fastlog cluster health' to see why these partitions have no leader, and what to do.");
 
     private static HealthCheck Replicas(NodeFacts facts) => facts.OutOfSync.Count == 0
         ? HealthCheck.Ok("replicas", "no replica on this broker lags behind its leader")
         : HealthCheck.Warning(
             "replicas",
-            $"not in sync on this broker: {HealthCheck.Some(facts.OutOfSync)}",
+            $"these replicas are out of sync: {HealthCheck.Some(facts.OutOfSync)}",
             "Let them catch up before you stop another broker.");
 
     private static HealthCheck[] Troubles(NodeFacts facts) =>

@@ -42,7 +42,7 @@ public sealed record TroubledReplica(TopicPartition Partition, LogEnd Floor)
         ? HealthCheck.Ok("damaged-replicas", "no replica is damaged")
         : HealthCheck.Warning(
             "damaged-replicas",
-            $"damaged or gone: {HealthCheck.Some(names)}",
+            $"these replicas are damaged or gone: {HealthCheck.Some(names)}",
             "Check the disk; the broker's log names the damage. A damaged replica is fetched again once another "
             + "replica is the leader.");
 
@@ -51,7 +51,7 @@ public sealed record TroubledReplica(TopicPartition Partition, LogEnd Floor)
         ? HealthCheck.Ok("refusing-replicas", "no replica refuses its leader")
         : HealthCheck.Warning(
             "refusing-replicas",
-            $"not following a leader that lacks committed records: {HealthCheck.Some(names)}",
+            $"these replicas refuse a leader that lacks committed records: {HealthCheck.Some(names)}",
             "These replicas may have the only copy of the records that the leader lacks. If this persists, see the "
             + "broker's log, which names the offsets and says how to discard them.");
 

@@ -73,6 +73,7 @@ internal sealed class ApiHost : IAsyncDisposable
         MirrorApi.Map(api);
         TableApi.Map(api);
         GroupApi.Map(api);
+        BacklogApi.Map(api);
         QueueApi.Map(api);
         SchemaApi.Map(api);
         SecurityApi.Map(api);

@@ -14,7 +14,20 @@ namespace FastLog.WebConsole.Api;
 /// <summary>A group of the type classic, consumer or share. What cannot be read is null. 'missing' counts the
 /// partitions that the lag leaves out, since their ends are not known.</summary>
 internal sealed record GroupRow(
-    string Id, string Type, string State, int? Members, IReadOnlyList<string> Topics, long? Lag, int Missing = 0);
+    string Id,
+    string Type,
+    string State,
+    int? Members,
+    IReadOnlyList<string> Topics,
+    long? Lag,
+    int Missing = 0,
+    GroupStanding? Standing = null);
+
+/// <summary>What is wrong with a group, and what to do.</summary>
+internal sealed record GroupFinding(string Group, string Reason, string Advice);
+
+/// <summary>Something that made a group rebalance.</summary>
+internal sealed record RebalanceRow(long AtMs, RebalanceCause Cause, string? MemberId, string Reason);
 
 /// <summary>How far a group is in a partition. 'behindMs' is the age of the first record it has not read.
 /// 'problem' says why the end is not known. 'inFlight' counts the records that a share group's members hold.</summary>
@@ -36,7 +49,18 @@ internal sealed record QueueState(
 /// <summary>A group with a page of its partitions, and its lag in the last hour. The samples from before it was
 /// first asked for name no partitions. 'queue' is null unless a FastLog broker serves it as a share group.</summary>
 internal sealed record GroupState(
-    GroupRow Group, Paged<LagRow> Partitions, IReadOnlyList<LagSample> History, QueueState? Queue);
+    GroupRow Group,
+    Paged<LagRow> Partitions,
+    IReadOnlyList<LagSample> History,
+    QueueState? Queue,
+    int? Coordinator,
+    string ProtocolType,
+    string Assignor,
+    IReadOnlyList<GroupFinding> Findings,
+    IReadOnlyList<RebalanceRow> Rebalances);
+
+/// <summary>How many groups are in trouble, and the first finding of the worst ones.</summary>
+internal sealed record TroubledGroups(int Total, IReadOnlyList<GroupFinding> Findings);
 
 /// <summary>Where a group's offsets are to go.</summary>
 internal sealed record ResetQuery(
@@ -56,17 +80,21 @@ internal sealed record OffsetRequest(string Topic, int Partition, long NewOffset
 /// <summary>Groups. Their ids may hold any character, so they are in the query and not in the path.</summary>
 internal static class GroupApi
 {
+    private const int TroubledShownMax = 5;
+
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapGet("/groups", ListAsync);
+        api.MapGet("/groups/troubled", TroubledAsync);
         api.MapGet("/group", DescribeAsync);
         api.MapDelete("/group", DeleteAsync);
         api.MapGet("/group/members", MembersAsync);
+        api.MapDelete("/group/members", RemoveMemberAsync);
         api.MapGet("/group/reset", PlanResetAsync);
         api.MapPost("/group/reset", ResetAsync);
     }
 
-    /// <summary>Lists groups with their lag. 'sort' is name or lag.</summary>
+    /// <summary>Lists groups with their lag. 'sort' is name, lag (in records) or behind (in time).</summary>
     public static async Task<Paged<GroupRow>> ListAsync(
         Session session,
         [AsParameters] PageQuery query,
@@ -77,17 +105,43 @@ internal static class GroupApi
         {
             "name" => await session.GroupsAsync(),
             "lag" => (await session.LagsAsync()).OrderByDescending(one => one.Lag).Select(one => one.Group),
-            _ => throw new FormatException("'sort' must be name or lag."),
+            "behind" => (await session.LagsAsync()).OrderByDescending(one => RankOf(GroupStanding.Of(one), one.Lag))
+                .Select(one => one.Group),
+            _ => throw new FormatException("'sort' must be name, lag or behind."),
         };
         var page = query.Cut(groups, group => group.GroupId);
+        var asking = Optional.ReadAsync(
+            token => session.Admin.DescribeGroupOutlooksAsync(page.Items.Select(group => group.GroupId), token),
+            cancellationToken);
         var rows = await Task.WhenAll(page.Items.Select(async group =>
             await Optional.ReadAsync(
                 token => GroupLag.ReadAsync(session.Admin, group.GroupId, token), cancellationToken)
                 is { } lag
-                ? RowOf(lag)
+                ? RowOf(lag, (await asking)?.GetValueOrDefault(group.GroupId))
                 : new GroupRow(group.GroupId, group.Type, group.State, null, [], null)));
         // The page's own figures are newer than those that chose it.
-        return page.With(sort == "lag" ? rows.OrderByDescending(row => row.Lag) : rows.AsEnumerable());
+        return page.With(sort switch
+        {
+            "lag" => rows.OrderByDescending(row => row.Lag),
+            "behind" => rows.OrderByDescending(row => RankOf(row.Standing, row.Lag)),
+            _ => rows.AsEnumerable(),
+        });
+
+        // A lag of unknown age may be the oldest.
+        static (long, long?) RankOf(GroupStanding? standing, long? lag) =>
+            (standing?.BehindMs ?? (lag > 0 ? long.MaxValue : 0), lag);
+    }
+
+    /// <summary>Finds the groups that keep rebalancing, or that have members and are stuck or falling behind.</summary>
+    public static async Task<TroubledGroups> TroubledAsync(Session session, CancellationToken cancellationToken)
+    {
+        // Health has its own checks for the writers of tables.
+        var outlooks = (await session.Admin.DescribeGroupOutlooksAsync(groupIds: null, cancellationToken))
+            .Where(one => !one.Key.StartsWith("fastlog-table-", StringComparison.Ordinal)).ToList();
+        var reports = await Task.WhenAll(outlooks.OrderByDescending(one => one.Value.Trend)
+            .ThenBy(one => one.Key, StringComparer.Ordinal).Take(TroubledShownMax).Select(one => Optional.ReadAsync(
+                token => GroupReport.ReadAsync(session.Admin, one.Key, token), cancellationToken)));
+        return new(outlooks.Count, [.. reports.OfType<GroupReport>().SelectMany(one => FindingsOf(one).Take(1))]);
     }
 
     /// <summary>Describes a group's lag: by partition, as time, and its samples after 'afterMs'.</summary>
@@ -98,13 +152,15 @@ internal static class GroupApi
         long afterMs = 0,
         CancellationToken cancellationToken = default)
     {
-        var lag = await GroupLag.ReadAsync(session.Admin, id, cancellationToken);
+        var report = await GroupReport.ReadAsync(session.Admin, id, cancellationToken);
+        var lag = report.Lag;
         // The past is asked for once, and records in flight each time.
         var asking = afterMs == 0 || lag.Group.Type == "share"
             ? ReadActivityAsync(session.Admin, id, cancellationToken)
             : Task.FromResult<List<GroupActivity>>([]);
         var page = query.Cut(lag.Partitions, partition => partition.Partition.ToString());
-        var unread = page.Items.Where(item => item is { Lag: > 0, Committed: >= 0, End: not null })
+        // Kafka and older releases report no ages, so their records are read.
+        var unread = page.Items.Where(item => item is { Lag: > 0, Committed: >= 0, End: not null, BehindMs: null })
             .ToDictionary(item => item.Partition, item => (item.Committed!.Value, item.End!.Value));
         var options = session.Options with { MaxPartitionFetchBytes = 16 << 10 };
         var heads = await Optional.ReadAsync(
@@ -115,7 +171,7 @@ internal static class GroupApi
             .ToDictionary(queue => queue.Partition);
         var history = LagHistory.Join(lag, told.SelectMany(activity => activity.Lags), session.Lags.Watch(lag, nowMs));
         return new(
-            RowOf(lag),
+            RowOf(lag, report.Outlook),
             page.With(page.Items.Select(item => new LagRow(
                 item.Partition.Topic,
                 item.Partition.Partition,
@@ -132,9 +188,14 @@ internal static class GroupApi
                 queues.Values.Sum(queue => queue.DeadLettersWaiting),
                 queues.Values.Sum(queue => queue.Accepted),
                 queues.Values.Sum(queue => queue.Redelivered),
-                queues.Values.Sum(queue => queue.Archived)));
+                queues.Values.Sum(queue => queue.Archived)),
+            report.CoordinatorId,
+            lag.Group.ProtocolType,
+            lag.Group.Assignor,
+            [.. FindingsOf(report)],
+            [.. report.Rebalances.Select(RowOf)]);
 
-        long? BehindMs(PartitionLag item) => item.Lag == 0 ? 0 : heads?.GetValueOrDefault(item.Partition) switch
+        long? BehindMs(PartitionLag item) => item.BehindMs ?? heads?.GetValueOrDefault(item.Partition) switch
         {
             // Only transaction markers are left.
             [] => 0,
@@ -148,6 +209,13 @@ internal static class GroupApi
         Session session, string id, [AsParameters] PageQuery query, CancellationToken cancellationToken) => query.Cut(
         (await session.Admin.DescribeGroupAsync(id, cancellationToken)).Members,
         member => $"{member.ClientId} {member.MemberId} {member.Host}");
+
+    /// <summary>Removes a member by its id or instance id. A consumer that still runs joins again.</summary>
+    public static async Task<NoContent> RemoveMemberAsync(Session session, string id, string member)
+    {
+        await session.Admin.RemoveGroupMemberAsync(id, member, session.Ended);
+        return TypedResults.NoContent();
+    }
 
     /// <summary>Deletes a group that has no members, with its offsets.</summary>
     public static async Task<NoContent> DeleteAsync(Session session, string id)
@@ -200,12 +268,19 @@ internal static class GroupApi
         (broker, token) => admin.DescribeGroupActivityAsync(id, broker, token),
         cancellationToken);
 
-    private static GroupRow RowOf(GroupLag lag) => new(
+    private static IEnumerable<GroupFinding> FindingsOf(GroupReport report) =>
+        report.Findings.Select(finding => new GroupFinding(report.Lag.Group.GroupId, finding.Reason, finding.Advice));
+
+    private static RebalanceRow RowOf(GroupRebalance one) =>
+        new(one.AtMs, one.Cause, one.MemberId, GroupReport.ReasonFor(one));
+
+    private static GroupRow RowOf(GroupLag lag, GroupOutlook? outlook) => new(
         lag.Group.GroupId,
         lag.Group.Type,
         lag.Group.State,
         lag.Group.Members.Count,
         [.. lag.Partitions.Select(partition => partition.Partition.Topic).Distinct()],
         lag.Total,
-        lag.Partitions.Count(partition => partition is { Problem: not null, Lag: null }));
+        lag.Partitions.Count(partition => partition is { Problem: not null, Lag: null }),
+        GroupStanding.Of(lag.Partitions, lag.Group.State).With(outlook));
 }

@@ -27,7 +27,7 @@ internal static class TableApi
     public static async Task<IEnumerable<ShownTable>> ListAsync(Session session, string topic) =>
         (await session.Tables.GetAsync(() => ReadAsync(session))).Where(table => table.Topic == topic);
 
-    private static async Task<List<ShownTable>> ReadAsync(Session session) =>
+    internal static async Task<List<ShownTable>> ReadAsync(Session session) =>
     [
         .. (await TableReports.ReadAsync(session.Admin, session.Ended)).Select(report => new ShownTable(
             report.Definition.Name,

@@ -123,7 +123,7 @@ public sealed partial class Controller
         if (isFenced)
         {
             _logger.LogWarning(
-                ClusterEvents.Of("broker-fenced"), "Broker {BrokerId} fenced: {Reason}", brokerId, reason);
+                ClusterEvents.Of("broker-fenced"), "Broker {BrokerId} is down and fenced: {Reason}", brokerId, reason);
         }
 
         return error;

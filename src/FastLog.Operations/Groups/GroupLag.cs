@@ -16,10 +16,29 @@ public sealed record PartitionLag(
     /// <summary>Why the end of the log is not known, or null.</summary>
     public string? Problem { get; init; }
 
-    /// <summary>How many offsets are not read yet; null where one side is not known. Behind a log that was cut it is 0.
-    /// </summary>
+    /// <summary>The offsets from the first unread record to the end; null where one side is not known. After a
+    /// truncation of the log it is 0.</summary>
     public long? Lag =>
-        ShareLag ?? (Committed is { } committed && End is { } end ? Math.Max(0, end - committed) : null);
+        ShareLag ?? ((Unread?.Offset ?? Committed) is { } first && End is { } end ? Math.Max(0, end - first) : null);
+
+    /// <summary>The age of the first unread record; 0 without one, and null if unknown.</summary>
+    internal long? BehindMs => Lag == 0 ? 0 : Unread?.AgeMs;
+
+    /// <summary>What the leader found from the committed offset on; null if it was not asked or did not answer.
+    /// </summary>
+    internal FirstUnread? Unread { get; init; }
+
+    /// <summary>Asks the leaders where the lag of these begins.</summary>
+    /// <returns>A function that adds the answer to one of them.</returns>
+    internal static async Task<Func<PartitionLag, PartitionLag>> FindUnreadAsync(
+        AdminClient admin, IEnumerable<PartitionLag> partitions, CancellationToken cancellationToken)
+    {
+        var behind = partitions.Where(one => one.Committed < one.End).Select(PositionOf);
+        var found = await admin.FindUnreadAsync(behind, cancellationToken).ConfigureAwait(false);
+        return one => one with { Unread = found.GetValueOrDefault(PositionOf(one)) };
+
+        static (TopicAndPartition, long) PositionOf(PartitionLag one) => (one.Partition, one.Committed ?? -1);
+    }
 }
 
 /// <summary>A group, and how far it is in every partition that it has committed for or that a member owns.</summary>
@@ -57,7 +76,7 @@ public sealed record GroupLag(GroupDescription Group, IReadOnlyList<PartitionLag
         var survey = new OffsetSurvey(admin, partitions);
         var ends = await survey.AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
         var problems = survey.Missing.ToDictionary(missing => missing.Partition, missing => missing.Message);
-        return new GroupLag(group, [.. partitions.Select(partition => new PartitionLag(
+        var lags = partitions.ConvertAll(partition => new PartitionLag(
             partition,
             offsets.TryGetValue(partition, out var offset) ? offset.Offset : null,
             ends.TryGetValue(partition, out var end) ? end : null,
@@ -65,6 +84,8 @@ public sealed record GroupLag(GroupDescription Group, IReadOnlyList<PartitionLag
         {
             ShareLag = shared is not null && shared.TryGetValue(partition, out var start) ? start.Lag : null,
             Problem = problems.GetValueOrDefault(partition),
-        })]);
+        });
+        var withUnread = await PartitionLag.FindUnreadAsync(admin, lags, cancellationToken).ConfigureAwait(false);
+        return new GroupLag(group, [.. lags.Select(withUnread)]);
     }
 }

@@ -12,6 +12,9 @@ public sealed record SurveyedGroup(GroupListing Group, IReadOnlyDictionary<strin
 
     /// <summary>Whether the lag leaves out a partition, because its leader did not tell its end offset.</summary>
     internal bool IsPartial { get; init; }
+
+    /// <summary>Its lag in time, without a trend.</summary>
+    internal GroupStanding Standing { get; init; } = GroupStanding.Of([], Group.State);
 }
 
 /// <summary>Reads the lag of all groups with a few requests to each broker.</summary>
@@ -31,6 +34,9 @@ public static class GroupSurvey
             .OrderBy(item => item.Group.GroupId, StringComparer.Ordinal).ToList();
         var ends = await new OffsetSurvey(admin, groups.SelectMany(item => item.Offsets?.Keys ?? []).Distinct())
             .AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
+        var withUnread = await PartitionLag
+            .FindUnreadAsync(admin, groups.SelectMany(item => item.Offsets?.Select(LagOf) ?? []), cancellationToken)
+            .ConfigureAwait(false);
         var surveyed = new SurveyedGroup[groups.Count];
         var limits = new ParallelOptions
         {
@@ -43,20 +49,23 @@ public static class GroupSurvey
             // Share groups commit nothing, and members may read without having committed yet.
             var partitions = offsets is null || (offsets.Count == 0 && group.State != "Empty")
                 ? await ReadSingleAsync(admin, group.GroupId, token).ConfigureAwait(false)
-                : offsets.Select(at => new PartitionLag(
-                    at.Key, at.Value.Offset, ends.TryGetValue(at.Key, out var end) ? end : null, null));
+                : [.. offsets.Select(LagOf).Select(withUnread)];
             surveyed[index] = new(group, partitions.GroupBy(item => item.Partition.Topic, item => item.Lag)
                 .ToDictionary(topic => topic.Key, Sum))
             {
                 IsPartial = offsets?.Keys.All(ends.ContainsKey) == false,
+                Standing = GroupStanding.Of(partitions, group.State),
             };
         }).ConfigureAwait(false);
         return surveyed;
+
+        PartitionLag LagOf(KeyValuePair<TopicAndPartition, OffsetAndMetadata> at) =>
+            new(at.Key, at.Value.Offset, ends.TryGetValue(at.Key, out var end) ? end : null, null);
     }
 
     internal static long? Sum(IEnumerable<long?> lags) => lags.Any(lag => lag is not null) ? lags.Sum() : null;
 
-    private static async Task<IEnumerable<PartitionLag>> ReadSingleAsync(
+    private static async Task<IReadOnlyList<PartitionLag>> ReadSingleAsync(
         AdminClient admin, string groupId, CancellationToken cancellationToken)
     {
         try

@@ -40,7 +40,7 @@ internal sealed record RackSample(
         var none = new RackSample(broker.NodeId, broker.Rack, 0, []);
         if (broker.IsFenced)
         {
-            return none with { Problem = "it is fenced" };
+            return none with { Problem = "it is down" };
         }
 
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -7,7 +7,11 @@ namespace FastLog.Operations.Zones;
 /// <param name="Reason">The reason, to be followed by the names.</param>
 /// <param name="Names">The topics or partitions that it concerns.</param>
 /// <param name="Advice">What to do about it.</param>
-internal sealed record UnmetPreference(string Reason, IReadOnlyList<string> Names, string Advice);
+internal sealed record UnmetPreference(string Reason, IReadOnlyList<string> Names, string Advice)
+{
+    /// <summary>The brokers that should lead those partitions.</summary>
+    public IReadOnlyCollection<int> Awaited { get; init; } = [];
+}
 
 /// <summary>Reads which racks topics prefer for their leaders, and finds the preferences that are not met.</summary>
 internal static class TopicPreferences
@@ -40,6 +44,7 @@ internal static class TopicPreferences
         Dictionary<int, string?> racks, IEnumerable<TopicMetadata> topics, Dictionary<string, LeaderPreference> wanted)
     {
         List<string> unknown = [], unplaced = [], ledElsewhere = [];
+        HashSet<int> awaited = [];
         foreach (var topic in topics.Where(topic => wanted.ContainsKey(topic.Name)))
         {
             var preference = wanted[topic.Name];
@@ -48,6 +53,7 @@ internal static class TopicPreferences
             foreach (var partition in topic.Partitions.Where(one => one.LeaderId >= 0 && RankOf(one.LeaderId) > best))
             {
                 var names = partition.Replicas.Any(id => RankOf(id) == best) ? ledElsewhere : unplaced;
+                awaited.UnionWith(partition.Replicas.Where(id => RankOf(id) == best));
                 names.Add($"{topic.Name}-{partition.Index}");
             }
 
@@ -65,9 +71,12 @@ internal static class TopicPreferences
                 unplaced,
                 "'fastlog cluster balance' moves one there, if a broker of that rack runs and is not cordoned."),
             new(
-                "led outside the preferred rack",
+                "some partitions are led outside the preferred rack",
                 ledElsewhere,
-                "Leadership returns by itself once the replica there is in sync and its node has no fault."),
+                "Leadership returns by itself once the replica there is in sync and its node has no fault.")
+            {
+                Awaited = awaited,
+            },
         ];
         return all.FindAll(unmet => unmet.Names.Count > 0);
     }

@@ -19,12 +19,14 @@ public sealed class HealthReportTests
     {
         ["no active controller is known"] = Well with { ControllerId = -1 },
         ["the broker is not registered"] = Well with { Registration = null },
-        ["the broker is fenced"] = Well with { Registration = Broker with { IsFenced = true } },
-        ["no leader: t-0, t-1, t-2, t-3, t-4 and 2 more"] =
+        ["the controller counts this broker as down"] =
+            Well with { Registration = Broker with { IsFenced = true } },
+        ["these partitions have no leader: t-0, t-1, t-2, t-3, t-4 and 2 more"] =
             Well with { Leaderless = [.. Enumerable.Range(0, 7).Select(index => new TopicPartition("t", index))] },
-        ["not in sync on this broker: t-0"] = Well with { OutOfSync = [new("t", 0)] },
-        ["damaged or gone: t-0"] = Well with { Troubled = [new(new("t", 0), default) { IsDamaged = true }] },
-        ["not following a leader that lacks committed records: t-0"] =
+        ["these replicas are out of sync: t-0"] = Well with { OutOfSync = [new("t", 0)] },
+        ["these replicas are damaged or gone: t-0"] =
+            Well with { Troubled = [new(new("t", 0), default) { IsDamaged = true }] },
+        ["these replicas refuse a leader that lacks committed records: t-0"] =
             Well with { Troubled = [new(new("t", 0), default) { RefusesLeader = true }] },
         ["/a has 1,024 of 20,480 MiB free (5%)"] = Well with { Directories = [new("/a", true, 20 * GiB, GiB)] },
         ["/a has 0 of 1,024 MiB free (0%)"] = Well with { Directories = [new("/a", true, GiB, 0)] },
@@ -34,11 +36,11 @@ public sealed class HealthReportTests
     [Theory]
     [InlineData("no active controller is known", HealthStatus.Failed, false)]
     [InlineData("the broker is not registered", HealthStatus.Failed, false)]
-    [InlineData("the broker is fenced", HealthStatus.Failed, false)]
-    [InlineData("no leader: t-0, t-1, t-2, t-3, t-4 and 2 more", HealthStatus.Failed, false)]
-    [InlineData("not in sync on this broker: t-0", HealthStatus.Warning, true)]
-    [InlineData("damaged or gone: t-0", HealthStatus.Warning, true)]
-    [InlineData("not following a leader that lacks committed records: t-0", HealthStatus.Warning, true)]
+    [InlineData("the controller counts this broker as down", HealthStatus.Failed, false)]
+    [InlineData("these partitions have no leader: t-0, t-1, t-2, t-3, t-4 and 2 more", HealthStatus.Failed, false)]
+    [InlineData("these replicas are out of sync: t-0", HealthStatus.Warning, true)]
+    [InlineData("these replicas are damaged or gone: t-0", HealthStatus.Warning, true)]
+    [InlineData("these replicas refuse a leader that lacks committed records: t-0", HealthStatus.Warning, true)]
     [InlineData("/a has 1,024 of 20,480 MiB free (5%)", HealthStatus.Warning, true)]
     [InlineData("/a has 0 of 1,024 MiB free (0%)", HealthStatus.Failed, true)]
     [InlineData("95 of 100 file descriptors are open", HealthStatus.Warning, true)]
@@ -51,17 +53,17 @@ public sealed class HealthReportTests
     }
 
     [Theory]
-    [InlineData("the broker is fenced", false)]
-    [InlineData("not in sync on this broker: t-0", false)]
+    [InlineData("the controller counts this broker as down", false)]
+    [InlineData("these replicas are out of sync: t-0", false)]
     [InlineData("/a has 1,024 of 20,480 MiB free (5%)", true)]
     public void A_node_is_in_sync_when_it_is_ready_and_no_replica_lags(string reason, bool isInSync) =>
         Assert.Equal(isInSync, HealthReport.Of(ByReason[reason]).IsInSync());
 
     [Theory]
     [InlineData("no active controller is known", true, true)]
-    [InlineData("no leader: t-0, t-1, t-2, t-3, t-4 and 2 more", true, true)]
-    [InlineData("not in sync on this broker: t-0", true, false)]
-    [InlineData("the broker is fenced", false, true)]
+    [InlineData("these partitions have no leader: t-0, t-1, t-2, t-3, t-4 and 2 more", true, true)]
+    [InlineData("these replicas are out of sync: t-0", true, false)]
+    [InlineData("the controller counts this broker as down", false, true)]
     public void Faults_of_other_nodes_leave_a_node_serving(string reason, bool isServing, bool isCaughtUp)
     {
         var report = HealthReport.Of(ByReason[reason]);
@@ -90,7 +92,7 @@ public sealed class HealthReportTests
 
         var report = HealthReport.Of(NodeFacts.Read(test.Node));
         Assert.False(report.Ready);
-        Assert.Contains(report.Checks, check => check.Reason == "offline: /b");
+        Assert.Contains(report.Checks, check => check.Reason == "these log directories are offline: /b");
         await test.Stop();
     }
 }

@@ -69,6 +69,7 @@ public sealed class HistoryTests
         await IsRefusedAsync(ErrorCode.GroupAuthorizationFailed, () => admin.DescribeGroupActivityAsync("g", 1));
         await ReserveAsync(AclResourceType.Cluster, AclBinding.ClusterName);
         await IsRefusedAsync(ErrorCode.ClusterAuthorizationFailed, () => admin.DescribeBrokerHistoryAsync(1, 1));
+        await IsRefusedAsync(ErrorCode.ClusterAuthorizationFailed, () => admin.ListBacklogsAsync(1));
 
         // Once a resource has an ACL, nobody else may use it.
         Task ReserveAsync(AclResourceType type, string name) => admin.CreateAclsAsync(

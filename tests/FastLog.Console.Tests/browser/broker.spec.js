@@ -286,6 +286,11 @@ test("a group shows members and lag, is reset and deleted", async ({ page, user 
   await user.click(id);
   await user.click("Members");
   await expect(user.rows("members")).toHaveText([/orders-2/]);
+  await user.sees(/Coordinator Broker 1.*Protocol (classic|consumer).*Assignor \w+/);
+  await user.act("Remove");
+  await user.click("Rebalances");
+  await expect(user.rows("Rebalances")).toContainText(["joined", "left (removed by an operator)", "joined"]);
+  await user.inspect("rebalances");
   consumer.kill("SIGTERM");
   await consumer.ended;
 
@@ -301,6 +306,36 @@ test("a group shows members and lag, is reset and deleted", async ({ page, user 
   await user.inspect("group");
   await user.act("Delete", { confirm: id });
   await user.sees("No groups yet");
+});
+
+test("one group catches up, another falls behind, and time ranks them", async ({ page, user }) => {
+  await Promise.all(["busy", "old"].map((name) => broker.api("POST", "topics", { name, partitions: 1 })));
+  const written = (count, hoursAgo) => Array(count).fill({ value: "v", timestampMs: Date.now() - hoursAgo * 36e5 });
+  await Promise.all([broker.produce("busy", written(20_000, 1)), broker.produce("old", written(1000, 5))]);
+  const commit = (id, topic, newOffset) =>
+    broker.api("POST", `group/reset?id=${id}`, [{ topic, partition: 0, newOffset }]);
+  let step = 0;
+  // Both groups work on for as long as the page takes to show it.
+  const meanwhile = (shows) =>
+    expect(async () => {
+      await Promise.all([commit("quick", "busy", ++step * 10), commit("slow", "old", step)]);
+      for (const value of "abc") await broker.api("POST", "topics/old/records", { value });
+      // Each question is a sample for the trend.
+      await broker.api("GET", "groups");
+      await shows({ timeout: 1500 });
+    }).toPass({ timeout: 100_000, intervals: [0] });
+
+  await page.goto(`${broker.url}#/groups`);
+  await meanwhile((briefly) =>
+    expect(user.rows("groups")).toHaveText(
+      [/^slow5(\.\d)? hFalling behindretention overtakes it in \d+ d/, /^quick1(\.\d)? hCatching upcaught up in \d+/],
+      briefly,
+    ),
+  );
+  await user.click("slow");
+  await meanwhile((briefly) => expect(page.getByRole("article")).toContainText("more slowly than producers", briefly));
+  await user.inspect("falling-behind");
+  for (const id of ["quick", "slow"]) await broker.api("DELETE", `group?id=${id}`);
 });
 
 test("a share group shows members, start offsets and lag, and is reset", async ({ page, user }) => {
@@ -319,6 +354,9 @@ test("a share group shows members, start offsets and lag, and is reset", async (
   await expect(user.rows("members")).toHaveText([/orders-2/]);
   await user.sees("lag 0");
   worker.kill("SIGKILL");
+  await worker.ended;
+  await user.act("Remove");
+  await user.sees("The group has no members");
 });
 
 test("a queue shows what is in flight and its dead letters, which are sent again", async ({ page, user }) => {

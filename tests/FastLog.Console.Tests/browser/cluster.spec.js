@@ -22,9 +22,9 @@ test.afterAll(stopAll);
 
 test("the overview shows nodes, disks, charts and configuration", async ({ page, user }) => {
   await page.goto(first.url);
-  await user.sees("Brokers online 3 of 3");
+  await user.sees("Brokers running 3 of 3");
   await user.click("All checks");
-  await user.sees("3 of 3 are active");
+  await user.sees("3 of 3 brokers are running");
   await user.click("Only problems");
   await expect(user.rows("Controllers").filter({ hasText: "Leader" })).toHaveCount(1);
   await expect(user.rows("Controllers").first()).toContainText(/\d+\.\d+\.\d+/);
@@ -50,6 +50,7 @@ test("the overview shows nodes, disks, charts and configuration", async ({ page,
   await user.inspect("configs");
   await user.click("Capacity");
   await expect(user.rows("Resources").filter({ hasText: "replication" })).toHaveText([/%.*copies from broker [23]/]);
+  await expect(user.rows("Resources").filter({ hasText: /^disk/ })).toHaveCount(1);
   await user.click("Broker 3");
   await expect(page.getByRole("heading", { name: "Broker 3" })).toBeVisible();
   await user.inspect("capacity");
@@ -145,12 +146,17 @@ test("a lost broker leads from the overview to its partitions", async ({ page, u
   nodes[2].child.kill("SIGTERM");
   await nodes[2].child.ended;
   await page.goto(first.url);
-  await user.sees(/Brokers online 2 of 3.*Offline partitions 1/);
-  await expect(user.rows("Controllers").last()).toContainText("Offline");
-  await user.sees(/Unhealthy.*have no leader.*fenced: 3/);
+  await user.sees(/Brokers running 2 of 3.*Offline partitions 1/);
+  await expect(user.rows("Controllers").last()).toContainText("Down");
+  await expect(user.rows("Brokers").last()).toContainText("Down");
+  await user.sees("Unhealthy");
+  // How full the machine's disk and cores are is no matter for this test.
+  await expect(page.getByRole("article").filter({ hasNotText: /MiB free|is saturated/ })).toHaveText([
+    /Node 3 is down.*have no leader.*Only 2 of 3 controllers.*out of sync.*What to do: Start node 3/,
+  ]);
   await user.inspect("trouble");
   await user.click("Broker 3");
-  await user.sees(/Broker 3 is down.*1 partition cannot be read.*Controller Offline/);
+  await user.sees(/Broker 3 is down.*1 partition cannot be read.*Controller Down/);
   await user.inspect("dead-broker");
   await user.click("Partitions");
   await expect(user.rows("partitions").first()).toHaveText(/archive-\dOffline/);
@@ -162,4 +168,8 @@ test("a lost broker leads from the overview to its partitions", async ({ page, u
   await user.click("orders");
   await expect(user.rows("Partitions")).toHaveText(Array(3).fill(/3 \(out of sync\)/));
   await user.inspect("partitions");
+  await user.click("Capacity");
+  await expect(user.rows("Brokers").last()).toHaveText("Broker 3 Down––––");
+  await user.click("Groups");
+  await expect(user.rows("Backlogs").first()).toContainText("Node 3 is down");
 });

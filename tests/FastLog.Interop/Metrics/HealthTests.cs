@@ -26,7 +26,9 @@ public sealed class HealthTests
 
         await GetAsync(broker, "/ready", HttpStatusCode.ServiceUnavailable);
         var failed = await GetAsync(broker, "/health", HttpStatusCode.ServiceUnavailable);
-        Assert.Contains(failed["checks"]!.AsArray(), check => (string?)check!["reason"] == $"offline: {data.Path}/b");
+        Assert.Contains(
+            failed["checks"]!.AsArray(),
+            check => (string?)check!["reason"] == $"these log directories are offline: {data.Path}/b");
     }
 
     [Fact]

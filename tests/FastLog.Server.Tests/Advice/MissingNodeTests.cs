@@ -17,7 +17,7 @@ public sealed class MissingNodeTests
         await cluster.RunAsync("topic create both --replication-factor 2");
         await cluster.StopAsync(2);
 
-        await cluster.UntilAdvisedAsync("brokers", "Start them");
+        await cluster.UntilAdvisedAsync("brokers", "Start node 2");
         await cluster.UntilAdvisedAsync("no-leader", "Bring back broker 2.");
         foreach (var name in (string[])["offline", "under-min-isr", "under-replicated"])
         {
@@ -82,7 +82,7 @@ public sealed class MissingNodeTests
         await cluster.WriteAsync(2, 3);
 
         await cluster.StopAsync(3);
-        await cluster.UntilAdvisedAsync("quorum", "Start them before you stop another controller");
+        await cluster.UntilAdvisedAsync("quorum", "Start node 3 before you stop another controller");
         await cluster.RunAsync("cluster quorum");
         // Node 1 is named too until it has fetched from a new leader, and whenever it stalls for two seconds.
         string[] advice = ["Wait until these have caught up: 3.", "Wait until their other replicas are in sync."];

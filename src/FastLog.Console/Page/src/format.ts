@@ -21,6 +21,13 @@ export const bytes = (value: Figure) =>
     value,
     [" B", " KiB", " MiB", " GiB", " TiB"].map((unit, at) => [unit, 1024 ** at]),
   );
+/** In decimal units, as disks are sold and as the brokers' sentences have them. */
+export const rate = (bytesPerSecond: Figure) =>
+  scaled(bytesPerSecond, Object.entries({ " B/s": 1, " KB/s": 1e3, " MB/s": 1e6 }));
+export const capital = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
+/** A finding may begin with the name of a topic or a key, which must keep its case. */
+export const sentence = (text: string) =>
+  (/^[a-z]+ (?!of )/.test(text) ? capital(text) : text) + (text.endsWith(".") ? "" : ".");
 export const duration = (ms: Figure) =>
   scaled(ms, Object.entries({ " ms": 1, " s": 1e3, " min": 6e4, " h": 36e5, " d": 864e5 }));
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using FastLog.Client;
+using FastLog.Cluster.Capacity;
 using FastLog.Operations;
 using FastLog.Server.Commands.Output;
 
@@ -33,7 +34,7 @@ internal static class CapacityOutput
 
             WriteTable(
                 new TextTable().Text("RESOURCE").Text("DEVICE").Number("BUSY").Number("LOAD").Text("MEASURED"),
-                broker.Resources,
+                [.. broker.Resources.GroupBy(one => one.Device ?? one.Kind).Select(Tightest)],
                 one => [one.Kind, one.Device, Percent(one.Busy), Percent(one.Load), one.Detail]);
             WriteTable(CostTable("TOPIC").Text("ADVICE"), broker.Topics, one => [.. Cells(one), one.Advice]);
             WriteTable(
@@ -57,6 +58,13 @@ internal static class CapacityOutput
         }
     }
 
+    // A disk has several limits. Its row is that of the nearest one, with the measurements of all.
+    private static ResourceUse Tightest(IEnumerable<ResourceUse> limits) =>
+        (limits.Any(one => one.Load is not null) ? limits.MaxBy(one => one.Load)! : limits.Last()) with
+        {
+            Detail = string.Join(" | ", limits.Select(one => one.Detail).Distinct()),
+        };
+
     private static TextTable CostTable(string title) =>
         new TextTable().Text(title).Number("COST").Number("IN").Number("OUT").Number("BATCH");
 
@@ -68,7 +76,7 @@ internal static class CapacityOutput
 
     private static string Percent(double? share) => Show(share, "0%");
 
-    private static string Rate(double? bytesPerSecond) => Show(bytesPerSecond / 1e6, "0.0 MB/s");
+    private static string Rate(double? bytesPerSecond) => bytesPerSecond is { } rate ? Resource.ShowRate(rate) : Unknown;
 
     private static string Show(double? figure, string format) =>
         figure?.ToString(format, CultureInfo.InvariantCulture) ?? Unknown;

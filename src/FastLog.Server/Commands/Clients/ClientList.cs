@@ -34,7 +34,7 @@ internal sealed record ClientList(
             {
                 return running.Contains(id)
                     ? new(await admin.ListConnectionsAsync(id, cancellationToken).ConfigureAwait(false), [])
-                    : new([], [new(id, $"broker {id} is unknown or fenced")]);
+                    : new([], [new(id, $"broker {id} is unknown or down")]);
             }
             catch (KafkaException e) when (e.ErrorCode != ErrorCode.ClusterAuthorizationFailed)
             {

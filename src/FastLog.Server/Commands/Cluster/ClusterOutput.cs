@@ -67,7 +67,7 @@ internal static class ClusterOutput
         var table = new TextTable().Number("BROKER").Text("ENDPOINT").Text("RACK").Text("STATE");
         foreach (var broker in brokers)
         {
-            var state = (broker.Fenced ? "fenced" : "running") + (broker.Cordoned ? ", cordoned" : "");
+            var state = (broker.Fenced ? "down" : "running") + (broker.Cordoned ? ", cordoned" : "");
             table.Row(broker.Id, $"{broker.Host}:{broker.Port}", broker.Rack, state);
         }
 

@@ -17,6 +17,7 @@ internal static class GroupCommand
         Describe(),
         ResetOffsetsCommand.Create(),
         Delete(),
+        RemoveMemberCommand.Create(),
     };
 
     internal static Argument<string> Group() => new("group") { Description = "The group.", HelpName = "GROUP" };
@@ -35,7 +36,7 @@ internal static class GroupCommand
             HelpName = "classic|consumer|streams",
             DefaultValueFactory = _ => [],
         };
-        var lag = new Option<bool>("--lag") { Description = "Show each group's total lag and its topics too." };
+        var lag = new Option<bool>("--lag") { Description = "Show each group's lag, topics and trend too." };
         var (server, json) = (ClientCommand.BootstrapServer(), ClientCommand.Json());
         var command = new Command("list", "List groups.") { states, types, lag, server, json };
         command.SetRun(async (parsed, cancellationToken) =>
@@ -67,7 +68,9 @@ internal static class GroupCommand
     {
         var surveyed = await GroupSurvey.ReadAsync(admin, cancellationToken).ConfigureAwait(false);
         var shown = surveyed.IntersectBy(groups.Select(group => group.GroupId), one => one.Group.GroupId).ToList();
-        GroupOutput.ListWithLag(shown, isJson);
+        var outlooks = await admin.DescribeGroupOutlooksAsync(shown.Select(one => one.Group.GroupId), cancellationToken)
+            .ConfigureAwait(false);
+        GroupOutput.ListWithLag(shown, outlooks, isJson);
         var read = shown.SelectMany(group => group.Topics.Keys).ToHashSet();
         Notices.Tell((await admin.ListTopicsAsync(cancellationToken).ConfigureAwait(false))
             .Where(topic => read.Contains(topic.Name) && topic.Partitions.Any(partition => partition.LeaderId < 0))
@@ -81,19 +84,24 @@ internal static class GroupCommand
         var group = Group();
         var members = new Option<bool>("--members") { Description = "Show the members instead of the partitions." };
         var state = new Option<bool>("--state") { Description = "Show only the state." };
+        var rebalances = new Option<bool>("--rebalances") { Description = "Show the last rebalances and why." };
         var (server, json) = (ClientCommand.BootstrapServer(), ClientCommand.Json());
         var command = new Command(
-            "describe", "Show the committed offset, log end offset, lag and member of each partition of a group.")
+            "describe", "Show a group's lag and its trend, and the offsets and member of each partition.")
         {
-            group, members, state, server, json,
+            group, members, state, rebalances, server, json,
         };
         command.SetRun(async (parsed, cancellationToken) =>
         {
             await using var admin = ClientCommand.Connect(parsed);
-            var view = parsed.GetValue(state) ? GroupView.State : parsed.GetValue(members) ? GroupView.Members : GroupView.Lag;
-            var lag = await GroupLag.ReadAsync(admin, parsed.GetRequiredValue(group), cancellationToken).ConfigureAwait(false);
-            GroupOutput.Describe(lag, view, parsed.GetValue(json));
-            Notices.Tell(lag.Partitions.Where(item => item.Problem is not null).Select(item =>
+            var view = parsed.GetValue(state) ? GroupView.State
+                : parsed.GetValue(members) ? GroupView.Members
+                : parsed.GetValue(rebalances) ? GroupView.Rebalances
+                : GroupView.Lag;
+            var report = await GroupReport.ReadAsync(admin, parsed.GetRequiredValue(group), cancellationToken)
+                .ConfigureAwait(false);
+            GroupOutput.Describe(report, view, parsed.GetValue(json));
+            Notices.Tell(report.Lag.Partitions.Where(item => item.Problem is not null).Select(item =>
                 $"the lag is unknown: {item.Problem}"));
         });
         return command;

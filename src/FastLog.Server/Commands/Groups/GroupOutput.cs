@@ -16,6 +16,9 @@ internal enum GroupView
 
     /// <summary>The group in one line.</summary>
     State,
+
+    /// <summary>The last rebalances.</summary>
+    Rebalances,
 }
 
 /// <summary>Prints groups: tables for people, JSON for programs.</summary>
@@ -36,37 +39,51 @@ internal static class GroupOutput
         },
         writer);
 
-    public static void ListWithLag(IEnumerable<SurveyedGroup> groups, bool isJson, TextWriter? writer = null) =>
+    public static void ListWithLag(
+        IEnumerable<SurveyedGroup> groups,
+        IReadOnlyDictionary<string, GroupOutlook> outlooks,
+        bool isJson,
+        TextWriter? writer = null) =>
         CommandOutput.Write(
             groups.Select(one => new ListedLagDocument(
-                one.Group.GroupId, one.Group.ProtocolType, one.Group.State, one.Group.Type, one.Lag, one.Topics)),
+                one.Group.GroupId, one.Group.ProtocolType, one.Group.State, one.Group.Type, one.Lag, one.Topics,
+                GroupStanding.Of(one).With(outlooks.GetValueOrDefault(one.Group.GroupId)))),
             isJson,
             static (listed, to) =>
             {
                 var table = new TextTable()
-                    .Text("GROUP").Text("TYPE").Text("PROTOCOL").Text("STATE").Number("LAG").Text("TOPICS");
+                    .Text("GROUP").Text("TYPE").Text("PROTOCOL").Text("STATE").Number("LAG").Text("TOPICS")
+                    .Number("BEHIND").Text("TREND");
                 foreach (var group in listed)
                 {
                     var topics = string.Join(',', group.LagByTopic.Keys.Order(StringComparer.Ordinal));
-                    table.Row(group.GroupId, group.Type, group.ProtocolType, group.State, group.Lag, topics);
+                    table.Row(
+                        group.GroupId, group.Type, group.ProtocolType, group.State, group.Lag, topics,
+                        Age.Show(group.Standing.BehindMs ?? -1), TrendOf(group.Standing));
                 }
 
                 table.WriteTo(to);
             },
             writer);
 
-    public static void Describe(GroupLag lag, GroupView view, bool isJson, TextWriter? writer = null) => CommandOutput.Write(
-        ToDocument(lag),
+    public static void Describe(
+        GroupReport report, GroupView view, bool isJson, TextWriter? writer = null) => CommandOutput.Write(
+        ToDocument(report, report.Lag),
         isJson,
         (document, to) =>
         {
             to.WriteLine($"Group {ShownText.Of(document.GroupId)}   state {document.State}   type {document.Type}"
                 + $"   assignor {Or(document.Assignor)}   epoch {(document.Epoch is { } epoch ? epoch : "-")}"
-                + $"   members {document.Members.Count}   lag {(document.Lag is { } lagShown ? lagShown : "-")}");
+                + $"   members {document.Members.Count}   lag {(document.Lag is { } lagShown ? lagShown : "-")}"
+                + $"   coordinator {(document.Coordinator is { } id ? id : "-")}");
             switch (view)
             {
                 case GroupView.Lag:
                     WriteLag(document, to);
+                    WriteVerdict(document, to);
+                    break;
+                case GroupView.Rebalances:
+                    WriteRebalances(document, to);
                     break;
                 case GroupView.Members when document.Type == "streams":
                     WriteTasks(document, to);
@@ -100,11 +117,42 @@ internal static class GroupOutput
     private static void WriteLag(GroupDocument document, TextWriter to)
     {
         var table = new TextTable().Text("TOPIC").Number("PARTITION").Number("CURRENT").Number("END").Number("LAG")
-            .Text("MEMBER").Text("CLIENT").Text("HOST");
+            .Text("MEMBER").Text("CLIENT").Text("HOST").Number("BEHIND");
         foreach (var item in document.Partitions)
         {
             table.Row(
-                item.Topic, item.Partition, item.CurrentOffset, item.EndOffset, item.Lag, item.MemberId, item.ClientId, item.Host);
+                item.Topic, item.Partition, item.CurrentOffset, item.EndOffset, item.Lag, item.MemberId, item.ClientId,
+                item.Host, Age.Show(item.BehindMs ?? -1));
+        }
+
+        table.WriteTo(to, indent: "  ");
+    }
+
+    private static string TrendOf(GroupStanding standing) => standing.Label
+        + (standing.Forecast is { } forecast ? $", {forecast}" : "")
+        + (standing.Outlook.KeepsRebalancing ? ", keeps rebalancing" : "");
+
+    private static void WriteVerdict(GroupDocument document, TextWriter to)
+    {
+        if (document.Standing is { BehindMs: > 0 and var behindMs } standing)
+        {
+            to.WriteLine($"The oldest unread record is {Age.Show(behindMs)} old: {TrendOf(standing)}.");
+        }
+
+        foreach (var (reason, advice) in document.Findings)
+        {
+            to.WriteLine(ShownText.Of(reason));
+            to.WriteLine($"  {ShownText.Of(advice)}");
+        }
+    }
+
+    private static void WriteRebalances(GroupDocument document, TextWriter to)
+    {
+        var table = new TextTable().Text("TIME").Text("MEMBER").Text("REASON");
+        foreach (var one in document.Rebalances)
+        {
+            table.Row(
+                $"{DateTimeOffset.FromUnixTimeMilliseconds(one.AtMs):u}", one.MemberId, GroupReport.ReasonFor(one));
         }
 
         table.WriteTo(to, indent: "  ");
@@ -142,7 +190,7 @@ internal static class GroupOutput
 
     private static string Or(string text) => text.Length == 0 ? "-" : ShownText.Of(text);
 
-    private static GroupDocument ToDocument(GroupLag lag) => new(
+    private static GroupDocument ToDocument(GroupReport report, GroupLag lag) => new(
         lag.Group.GroupId,
         lag.Group.State,
         lag.Group.Type,
@@ -168,7 +216,12 @@ internal static class GroupOutput
             item.Lag,
             item.Owner?.MemberId,
             item.Owner?.ClientId,
-            item.Owner?.Host))]);
+            item.Owner?.Host,
+            item.BehindMs))],
+        report.CoordinatorId,
+        report.Standing,
+        [.. report.Findings.Select(finding => new FindingDocument(finding.Reason, finding.Advice))],
+        report.Rebalances);
 
     private static int? Known(int epoch) => epoch < 0 ? null : epoch;
 
@@ -178,7 +231,8 @@ internal static class GroupOutput
         string State,
         string Type,
         long? Lag,
-        IReadOnlyDictionary<string, long?> LagByTopic);
+        IReadOnlyDictionary<string, long?> LagByTopic,
+        GroupStanding Standing);
 
     private sealed record GroupDocument(
         string GroupId,
@@ -190,7 +244,13 @@ internal static class GroupOutput
         int? AssignmentEpoch,
         long? Lag,
         IReadOnlyList<MemberDocument> Members,
-        IReadOnlyList<LagDocument> Partitions);
+        IReadOnlyList<LagDocument> Partitions,
+        int? Coordinator,
+        GroupStanding Standing,
+        IReadOnlyList<FindingDocument> Findings,
+        IReadOnlyList<GroupRebalance> Rebalances);
+
+    private sealed record FindingDocument(string Reason, string Advice);
 
     private sealed record MemberDocument(
         string MemberId,
@@ -210,5 +270,6 @@ internal static class GroupOutput
         long? Lag,
         string? MemberId,
         string? ClientId,
-        string? Host);
+        string? Host,
+        long? BehindMs);
 }

@@ -13,7 +13,7 @@ internal static class BalanceChecks
         if (cordoned.Count > 0)
         {
             yield return HealthCheck.Ok(
-                "cordoned", $"cordoned brokers that get no new replicas: {HealthCheck.Some(cordoned)}");
+                "cordoned", $"these brokers are cordoned, and get no new replicas: {HealthCheck.Some(cordoned)}");
         }
 
         if (balancing is { State: not BalancingState.Off })

@@ -29,9 +29,11 @@ internal sealed record CheckReport(HealthStatus Status, IReadOnlyList<HealthChec
     private static void WriteForPeople(CheckReport report, TextWriter writer)
     {
         var width = report.Checks.Max(check => check.Name.Length);
-        foreach (var check in report.Checks)
+        var findings = report.Checks.Where(check => check.CausedBy is null)
+            .Select(check => (Check: check, Consequences: report.ConsequencesOf(check)));
+        foreach (var (check, consequences) in findings.OrderBy(finding => finding.Consequences.Count == 0))
         {
-            var status = check.Status switch
+            var status = consequences.Append(check).Max(one => one.Status) switch
             {
                 HealthStatus.Ok => Colours.Paint("ok     ", Colour.Green, writer),
                 HealthStatus.Warning => Colours.Paint("warning", Colour.Yellow, writer),
@@ -42,6 +44,23 @@ internal sealed record CheckReport(HealthStatus Status, IReadOnlyList<HealthChec
             {
                 writer.WriteLine($"{"",7}  {"".PadRight(width)}  {ShownText.Of(advice)}");
             }
+
+            foreach (var one in consequences)
+            {
+                writer.WriteLine($"{"",7}  {one.Name.PadRight(width)}  - {ShownText.Of(one.Reason)}");
+                // The cause's advice covers a warning. A failure may need a way out if that cannot be followed.
+                if (one is { Status: HealthStatus.Failed, Advice: { } wayOut })
+                {
+                    writer.WriteLine($"{"",7}  {"".PadRight(width)}    {ShownText.Of(wayOut)}");
+                }
+            }
         }
     }
+
+    // Of several findings with one name, the first gets them.
+    private List<HealthCheck> ConsequencesOf(HealthCheck cause) => ReferenceEquals(
+        cause,
+        Checks.FirstOrDefault(one => one is { CausedBy: null, Status: > HealthStatus.Ok } && one.Name == cause.Name))
+        ? [.. Checks.Where(one => one.CausedBy == cause.Name)]
+        : [];
 }

@@ -1,5 +1,7 @@
 using FastLog.Client;
 using FastLog.Cluster.Health;
+using FastLog.Metadata.Control;
+using FastLog.Operations;
 using FastLog.Protocol;
 
 namespace FastLog.Server.Commands.Health;
@@ -12,33 +14,47 @@ internal static class ClusterChecks
     private const int UsualReplicasCount = 3;
 
     /// <summary>Whether all voters follow the active controller.</summary>
-    public static HealthCheck Quorum(QuorumDescription quorum)
+    public static HealthCheck Quorum(QuorumDescription quorum, Causes causes)
     {
         // The leader's own time is its present, whatever the clock says here.
         var nowMs = quorum.Voters.Max(voter => voter.LastFetchMs);
         var behind = quorum.Voters
             .Where(voter => voter.NodeId != quorum.LeaderId && nowMs - voter.LastCaughtUpMs > VoterSilenceMsMax)
-            .Select(voter => voter.NodeId).ToList();
-        return behind.Count == 0
-            ? HealthCheck.Ok("quorum", $"node {quorum.LeaderId} is the leader; voters in sync: {quorum.Voters.Count}")
-            : HealthCheck.Warning(
-                "quorum",
-                $"voters that lag behind node {quorum.LeaderId}: {HealthCheck.Some(behind)}",
-                "Start them before you stop another controller; 'fastlog cluster quorum' shows their lag. "
-                + "A controller whose disk was replaced must be removed as a voter and added again.");
+            .ToLookup(voter => nowMs - voter.LastFetchMs > VoterSilenceMsMax, voter => voter.NodeId);
+        List<int> down = [.. behind[true]], slow = [.. behind[false]];
+        var (count, left) = (quorum.Voters.Count, quorum.Voters.Count - down.Count - slow.Count);
+        var inSync = $"{CountOf(left, count, "controller")} in sync";
+        if (left == count)
+        {
+            return HealthCheck.Ok("quorum", $"node {quorum.LeaderId} is the active controller, and {inSync}");
+        }
+
+        var states = string.Join(" and ", StateOf(down, "down").Concat(StateOf(slow, "lagging")));
+        var check = HealthCheck.Warning(
+            "quorum",
+            $"only {inSync}, and the cluster needs {(count / 2) + 1}",
+            (down.Count > 0 ? $"Start {NameOf(down)}" : $"Let {NameOf(slow)} catch up")
+            + " before you stop another controller; 'fastlog cluster quorum' shows the lag. "
+            + "A controller whose disk was replaced must be removed as a voter and added again.");
+        check = causes.Add(check, [.. down, .. slow]);
+        return check.CausedBy is null ? check with { Reason = $"{states}, so {check.Reason}" } : check;
     }
 
     /// <summary>Whether all registered brokers serve.</summary>
-    public static HealthCheck Brokers(IReadOnlyCollection<BrokerDescription> brokers)
+    public static HealthCheck Brokers(IReadOnlyCollection<BrokerDescription> brokers, Causes causes)
     {
-        var fenced = brokers.Where(broker => broker.IsFenced).Select(broker => broker.NodeId).ToList();
-        return fenced.Count == 0
-            ? HealthCheck.Ok("brokers", $"{brokers.Count} of {brokers.Count} are active")
-            : HealthCheck.Warning(
+        var down = brokers.Where(broker => broker.IsFenced).Select(broker => broker.NodeId).ToList();
+        var running = $"{CountOf(brokers.Count - down.Count, brokers.Count, "broker")} running";
+        var id = down is [var only] ? $"{only}" : "ID";
+        var check = StateOf(down, "down") is [var state]
+            ? HealthCheck.Warning(
                 "brokers",
-                $"{brokers.Count - fenced.Count} of {brokers.Count} are active; fenced: {HealthCheck.Some(fenced)}",
-                "Start them. If a broker is permanently gone, move its replicas with 'fastlog cluster drain ID "
-                + "--execute', and then remove it with 'fastlog cluster unregister ID'.");
+                $"{state}, so only {running}",
+                $"Start {NameOf(down)}, and stop no other meanwhile. If the process runs, its log says why it has not "
+                + $"joined. If it is gone for good, move its replicas with 'fastlog cluster drain {id} --execute', and "
+                + $"then remove it with 'fastlog cluster unregister {id}'.")
+            : HealthCheck.Ok("brokers", running);
+        return causes.Add(check, down);
     }
 
     /// <summary>Says that a cluster which could keep three copies of new topics keeps one. That is no warning: it may
@@ -53,41 +69,58 @@ internal static class ClusterChecks
                 new HealthCheck(
                     "new-topics",
                     HealthStatus.Ok,
-                    $"they get one replica although there are {brokersCount} brokers: a failed broker takes them "
-                        + "offline",
+                    $"new topics get one replica although there are {brokersCount} brokers, so one stopped broker "
+                        + "takes them offline",
                     $"Set default.replication.factor={UsualReplicasCount} on all nodes, or create topics with "
                         + $"--replication-factor {UsualReplicasCount}."),
             ]
             : [];
 
     /// <summary>Whether all partitions have leaders and replicas.</summary>
-    public static IEnumerable<HealthCheck> Partitions(IReadOnlyDictionary<string, IReadOnlyList<PartitionState>> topics)
+    public static IEnumerable<HealthCheck> Partitions(
+        IReadOnlyDictionary<string, IReadOnlyList<PartitionState>> topics, Causes causes)
     {
         var total = topics.Values.Sum(partitions => partitions.Count);
-        var (have, refuse, lack) = total == 1 ? ("has", "refuses", "lacks") : ("have", "refuse", "lack");
+        var counted = topics.Keys.Any(InternalTopics.Contains) ? ", counting internal topics" : "";
+        var (have, refuse) = total == 1 ? ("has", "refuses") : ("have", "refuse");
+        var lack = $"{have} a replica that is out of sync";
         return
         [
             Check("offline", PartitionTrouble.Offline, HealthStatus.Failed, $"{have} no leader"),
             .. topics.SelectMany(topic => topic.Value.Select(state => state.Outage).OfType<Outage>()
-                .Select(outage => Explain(topic.Key, outage))).Take(OutagesShownMax),
-            Check("under-min-isr", PartitionTrouble.UnderMinIsr, HealthStatus.Failed, $"{refuse} acks=all"),
+                .Select(outage => causes.Explain(Explain(topic.Key, outage), outage.Awaited))).Take(OutagesShownMax),
             Check(
-                "under-replicated", PartitionTrouble.UnderReplicated, HealthStatus.Warning, $"{lack} in-sync replicas"),
+                "under-min-isr", PartitionTrouble.UnderMinIsr, HealthStatus.Failed, $"{refuse} writes with acks=all"),
+            Check("under-replicated", PartitionTrouble.UnderReplicated, HealthStatus.Warning, lack),
         ];
 
         HealthCheck Check(string name, PartitionTrouble trouble, HealthStatus status, string what)
         {
-            var found = topics.SelectMany(topic => topic.Value.Where(state => state.Has(trouble))
-                .Select(state => $"{topic.Key}-{state.Partition.Index}")).ToList();
-            var reason = $"{found.Count} of {Plural.Partitions(total)} {what}";
-            return found.Count == 0
+            var found = (
+                from topic in topics
+                orderby InternalTopics.Contains(topic.Key)
+                from state in topic.Value
+                where state.Has(trouble)
+                select (Name: $"{topic.Key}-{state.Partition.Index}", Missing: MissingFrom(state))).ToList();
+            var reason = $"{found.Count} of {Plural.Partitions(total)} {what}{counted}";
+            var check = found.Count == 0
                 ? HealthCheck.Ok(name, reason)
                 : new HealthCheck(
                     name,
                     status,
-                    $"{reason}: {HealthCheck.Some(found)}",
+                    $"{reason}: {HealthCheck.Some(found.ConvertAll(one => one.Name))}",
                     $"'fastlog topic describe --{name}' shows which brokers are missing.");
+            return causes.Explain(check, found.SelectMany(one => one.Missing));
         }
+    }
+
+    /// <summary>A fault for which a node gives up leadership also explains why its replicas are out of sync.</summary>
+    public static HealthCheck OfAilment(NodeAilment ailment, Causes causes)
+    {
+        var check = AilmentCheck.Of(ailment.Kind, ailment.Text);
+        return Enum.GetValues<AilmentKind>().Select(Ailment.NameOf).Contains(ailment.Kind)
+            ? causes.Add(check, ailment.NodeId)
+            : check;
     }
 
     /// <summary>Replicas that are damaged or refuse their leader. Kafka's brokers tell of none, so none is no
@@ -133,7 +166,9 @@ internal static class ClusterChecks
                 StrayBytes = directory.StrayBytes,
             }.CheckSpace()
             : HealthCheck.Failed(
-                "log-directories", $"{where} is offline", "Repair or replace the disk, then restart the broker.");
+                "log-directories",
+                $"the log directory {where} is offline",
+                "Repair or replace the disk, then restart the broker.");
     }
 
     /// <summary>Whether the volume works that the journals of a broker's directories share; null without one.</summary>
@@ -142,6 +177,18 @@ internal static class ClusterChecks
             ? new JournalHealth($"{told.Path} of broker {brokerId}", told.Problem, told.TotalBytes, told.UsableBytes)
                 .Check()
             : null;
+
+    // No node's return ends an outage that awaits nobody, and -1 is no node.
+    private static IEnumerable<int> MissingFrom(PartitionState state) => state.Outage?.Awaited.DefaultIfEmpty(-1)
+        ?? state.Partition.Replicas.Except(state.Partition.Isr).Except(state.AddingReplicas);
+
+    private static string NameOf(List<int> ids) => $"{(ids.Count == 1 ? "node" : "nodes")} {HealthCheck.Some(ids)}";
+
+    private static string[] StateOf(List<int> ids, string state) =>
+        ids.Count == 0 ? [] : [$"{NameOf(ids)} {(ids.Count == 1 ? "is" : "are")} {state}"];
+
+    private static string CountOf(int some, int all, string noun) =>
+        $"{some} of {all} {noun}{(all == 1 ? "" : "s")} {(some == 1 ? "is" : "are")}";
 
     private static HealthCheck Explain(string topic, Outage outage)
     {

@@ -70,21 +70,25 @@ internal static class ClusterHealthCommand
             return CheckReport.Of(checks);
         }
 
-        checks.Add(ClusterChecks.Brokers(brokers));
+        var causes = new Causes();
+        checks.Add(ClusterChecks.Brokers(brokers, causes));
         if (await AskAsync("quorum", admin.DescribeQuorumAsync(cancellationToken)).ConfigureAwait(false) is { } quorum)
         {
-            checks.Add(ClusterChecks.Quorum(quorum));
+            checks.Add(ClusterChecks.Quorum(quorum, causes));
             var balancing = admin.DescribeBalancingAsync(cancellationToken);
             checks.AddRange(BalanceChecks.Of(brokers, await AskAsync("balancing", balancing).ConfigureAwait(false)));
             var listing = await AskAsync("mirror", admin.ListMirrorsAsync(cancellationToken)).ConfigureAwait(false);
             checks.AddRange(listing?.Mirrors.Select(MirrorStatus.Of).Select(MirrorChecks.Of) ?? []);
         }
 
-        if (await AskAsync("partitions", ReadPartitionsAsync()).ConfigureAwait(false) is { } partitions)
+        // Partitions are judged last, when all is known that may explain them.
+        var partitions = await AskAsync("partitions", ReadPartitionsAsync()).ConfigureAwait(false);
+        var partitionsIndex = checks.Count;
+        List<UnmetPreference>? unmet = null;
+        if (partitions is not null)
         {
-            checks.AddRange(ClusterChecks.Partitions(partitions));
-            var unmet = TopicPreferences.CheckAsync(admin, brokers, cancellationToken);
-            checks.AddRange(PreferenceChecks.Of(await AskAsync(PreferenceChecks.Name, unmet).ConfigureAwait(false)));
+            var preferences = TopicPreferences.CheckAsync(admin, brokers, cancellationToken);
+            unmet = await AskAsync(PreferenceChecks.Name, preferences).ConfigureAwait(false);
             if (partitions.ContainsKey(TableLedger.Topic))
             {
                 checks.AddRange(await TableChecks.ReadAsync(admin, cancellationToken).ConfigureAwait(false));
@@ -103,7 +107,8 @@ internal static class ClusterHealthCommand
             if (await AskAsync("log-directories", asked).ConfigureAwait(false) is { } directories)
             {
                 var journal = ClusterChecks.Journal(broker.NodeId, directories);
-                checks.AddRange(directories.Select(ClusterChecks.Directory).Append(journal).OfType<HealthCheck>());
+                checks.AddRange(directories.Select(ClusterChecks.Directory).Append(journal).OfType<HealthCheck>()
+                    .Select(check => check.Status == HealthStatus.Failed ? causes.Add(check, broker.NodeId) : check));
                 checks.AddRange(directories.SelectMany(
                     one => JournalAdvice.Check($"{one.Path} of broker {one.BrokerId}", one.JournalGainPercent)));
                 var listed = admin.ListReplicaTroublesAsync(broker.NodeId, cancellationToken);
@@ -119,10 +124,17 @@ internal static class ClusterHealthCommand
                 uploads.Add(ClusterChecks.Uploads(broker.NodeId, problem, directories));
                 configs ??= await ReadConfigsAsync(admin, broker.NodeId, cancellationToken).ConfigureAwait(false);
             }
+            else
+            {
+                var reason = $"node {broker.NodeId} does not report its disks: {checks[^1].Reason}";
+                checks[^1] = causes.Add(checks[^1] with { Reason = reason }, broker.NodeId);
+            }
         }
 
         checks.AddRange(ClusterChecks.Replicas(troubles));
-        checks.AddRange(ailments.Select(ailment => AilmentCheck.Of(ailment.Kind, ailment.Text)).Distinct());
+        checks.AddRange(ailments.Select(ailment => ClusterChecks.OfAilment(ailment, causes)).Distinct());
+        checks.InsertRange(partitionsIndex, PreferenceChecks.Of(unmet, causes));
+        checks.InsertRange(partitionsIndex, partitions is null ? [] : ClusterChecks.Partitions(partitions, causes));
         checks.AddRange(ClusterChecks.Damage(damage));
         checks.AddRange(CoordinatorHealth.Check(unloaded));
         checks.AddRange(UploadFacts.Check(uploads));

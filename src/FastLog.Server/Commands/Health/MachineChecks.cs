@@ -22,7 +22,7 @@ internal static class MachineChecks
     public static HealthCheck Swap(bool hasSwap, long? swappiness) => WarnIf(
         hasSwap && swappiness > SwappinessMax,
         "swap",
-        hasSwap ? $"swap is on, vm.swappiness is {swappiness}" : "swap is off",
+        hasSwap ? $"swap is on, and vm.swappiness is {swappiness}" : "swap is off",
         "Run 'sysctl -w vm.swappiness=1': a broker that is swapped out misses heartbeats and loses leadership of its "
         + "partitions.");
 
@@ -41,7 +41,7 @@ internal static class MachineChecks
                select WarnIf(
                    value < limit.Wanted,
                    "kernel",
-                   $"{limit.Setting} is {value}, {limit.Key} is {limit.Wanted}",
+                   $"{limit.Key} asks for {limit.Wanted}, and the kernel's {limit.Setting} allows {value}",
                    $"Run 'sysctl -w {limit.Setting}={limit.Wanted}': the kernel silently uses the smaller value.");
     }
 
@@ -126,7 +126,8 @@ internal static class MachineChecks
         $"{(config.AreMetricsAnonymous ? "Remove http.metrics.anonymous" : "Turn ACLs on")}, or use a firewall: anyone "
         + "who reaches the port sees the names of topics and groups.");
 
-    private static string PortState(bool isInUse) => isInUse ? "the port is in use" : "the port is free";
+    private static string PortState(bool isInUse) =>
+        isInUse ? "the port is in use, by this broker or another program" : "the port is free";
 
     private static bool IsLoopback(string host) =>
         host == "localhost" || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));

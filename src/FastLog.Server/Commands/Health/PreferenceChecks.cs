@@ -8,10 +8,11 @@ internal static class PreferenceChecks
 {
     public const string Name = "leader-racks";
 
-    public static IEnumerable<HealthCheck> Of(IReadOnlyList<UnmetPreference>? unmet) => unmet switch
+    public static IEnumerable<HealthCheck> Of(IReadOnlyList<UnmetPreference>? unmet, Causes causes) => unmet switch
     {
         null => [],
         [] => [HealthCheck.Ok(Name, "all leaders are in their preferred racks")],
-        _ => unmet.Select(one => HealthCheck.Warning(Name, $"{one.Reason}: {HealthCheck.Some(one.Names)}", one.Advice)),
+        _ => unmet.Select(one => causes.Explain(
+            HealthCheck.Warning(Name, $"{one.Reason}: {HealthCheck.Some(one.Names)}", one.Advice), one.Awaited)),
     };
 }

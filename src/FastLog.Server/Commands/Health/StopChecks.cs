@@ -31,7 +31,7 @@ internal sealed class StopChecks(int nodeId, IReadOnlyCollection<int> away)
                 && (away.Contains(voter.NodeId) || nowMs - voter.LastCaughtUpMs > VoterSilenceMsMax))
             .Select(voter => voter.NodeId).ToList();
         var (left, majority) = (others.Count - behind.Count, (quorum.Voters.Count / 2) + 1);
-        var reason = $"{left} of {quorum.Voters.Count} voters would be left in sync, and {majority} are needed";
+        var reason = $"{left} of {quorum.Voters.Count} controllers would be left in sync, and {majority} are needed";
         return left >= majority ? HealthCheck.Ok(Name, reason)
             : behind.Count > 0
                 ? HealthCheck.Failed(Name, reason, $"Wait until these have caught up: {HealthCheck.Some(behind)}.")

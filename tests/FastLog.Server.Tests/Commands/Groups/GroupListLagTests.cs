@@ -19,10 +19,13 @@ public sealed class GroupListLagTests
             "g", new Dictionary<TopicAndPartition, OffsetAndMetadata> { [new("t", 0)] = new(1) });
         var (fastlog, line) = (new Executable(scratch.Path), $"fastlog group list --lag -b {cluster.Servers}");
 
-        Assert.Matches(@"LAG +TOPICS\ng .* Empty +2 +t\n", await fastlog.SucceedAsync(line));
+        Assert.Matches(@"LAG +TOPICS +BEHIND +TREND\ng .* Empty +2 +t +", await fastlog.SucceedAsync(line));
         var group = JsonElement.Parse(await fastlog.SucceedAsync($"{line} --json"))[0];
         Assert.Equal(2, group.GetProperty("lag").GetInt32());
         Assert.Equal(2, group.GetProperty("lagByTopic").GetProperty("t").GetInt32());
         Assert.Equal("[]\n", await fastlog.SucceedAsync($"{line} --state Stable --json"));
+        var (exitCode, _, errors) = await fastlog.RunAsync($"fastlog group remove-member g pod -b {cluster.Servers}");
+        Assert.Equal(1, exitCode);
+        Assert.Contains("group g has no member with the id or instance id 'pod'", errors);
     }
 }

@@ -24,12 +24,12 @@ public class GroupOutputTests
     {
         Assert.Equal(
             """
-            Group billing   state Stable   type consumer   assignor uniform   epoch 4   members 1   lag 10
-              TOPIC   PARTITION  CURRENT  END  LAG  MEMBER  CLIENT  HOST
-              orders          0       90  100   10  m-1     app     /10.0.0.1
-              orders          1      100   60    0  -       -       -
-              orders          2        -    7    -  m-1     app     /10.0.0.1
-              gone            0        5    -    -  -       -       -
+            Group billing   state Stable   type consumer   assignor uniform   epoch 4   members 1   lag 10   coordinator 2
+              TOPIC   PARTITION  CURRENT  END  LAG  MEMBER  CLIENT  HOST       BEHIND
+              orders          0       90  100   10  m-1     app     /10.0.0.1       -
+              orders          1      100   60    0  -       -       -           0.0 s
+              orders          2        -    7    -  m-1     app     /10.0.0.1       -
+              gone            0        5    -    -  -       -       -               -
 
             """.ReplaceLineEndings(),
             Shown(GroupView.Lag));
@@ -46,12 +46,49 @@ public class GroupOutputTests
         var lag = Lag with { Group = Lag.Group with { Type = "streams", Members = [thread] } };
         var shown = new StringWriter();
 
-        GroupOutput.Describe(lag, GroupView.Members, isJson: false, shown);
+        GroupOutput.Describe(new(lag, null, 2, []), GroupView.Members, isJson: false, shown);
 
         Assert.Contains(
             "m-1     p-1      app     /10.0.0.1  host:7070      4  0_0,0_2  0_1",
             shown.ToString(),
             StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, true, false, "orders-0 has stayed at 90 for at least 5 min, although client app")]
+    [InlineData(true, true, true, "An open transaction holds the group up")]
+    [InlineData(true, false, false, "No member of the group reads orders-0")]
+    [InlineData(false, false, false, "The group has no members")]
+    public void A_stall_is_shown_with_its_cause(bool hasMembers, bool hasOwner, bool isHidden, string cause)
+    {
+        var stalled =
+            Lag.Partitions[0] with { Owner = hasOwner ? Member : null, Unread = new(90, 0, 600_000, isHidden) };
+        var outlook = new GroupOutlook(LagTrend.Stalled)
+        {
+            StalledPartition = stalled.Partition,
+            StalledMs = 300_000,
+            OvertakenInMs = 7_200_000,
+        };
+        var lag = new GroupLag(Lag.Group with { Members = hasMembers ? [Member] : [] }, [stalled]);
+        var shown = new StringWriter();
+
+        GroupOutput.Describe(new(lag, outlook, 2, []), GroupView.Lag, isJson: false, shown);
+
+        Assert.Matches($"10 min old: .*retention overtakes it in 2 h.\n.*{cause}", $"{shown}");
+    }
+
+    [Fact]
+    public void Endless_rebalances_are_blamed_on_why_members_go()
+    {
+        var joined = new GroupRebalance(0, RebalanceCause.Joined, 1, "m-1", "app", "/10.0.0.1", null);
+        var outlook = new GroupOutlook(LagTrend.Steady) { KeepsRebalancing = true };
+        var report = new GroupReport(Lag, outlook, 2, [joined, joined with { Cause = RebalanceCause.TooSlow }, joined]);
+        var shown = new StringWriter();
+
+        GroupOutput.Describe(report, GroupView.Rebalances, isJson: false, shown);
+
+        Assert.Contains("1970-01-01 00:00:00Z  m-1     client app on 10.0.0.1 joined", $"{shown}");
+        Assert.Contains("max.poll.records", Assert.Single(report.Findings).Advice);
     }
 
     [Fact]
@@ -61,7 +98,7 @@ public class GroupOutputTests
     public void Programs_get_everything_in_one_document()
     {
         var shown = new StringWriter();
-        GroupOutput.Describe(Lag, GroupView.State, isJson: true, shown);
+        GroupOutput.Describe(new(Lag, null, 2, []), GroupView.State, isJson: true, shown);
         using var document = JsonDocument.Parse(shown.ToString());
         var partitions = document.RootElement.GetProperty("partitions");
         Assert.Equal(10, partitions[0].GetProperty("lag").GetInt64());
@@ -84,7 +121,7 @@ public class GroupOutputTests
     private static string Shown(GroupView view)
     {
         var shown = new StringWriter();
-        GroupOutput.Describe(Lag, view, isJson: false, shown);
+        GroupOutput.Describe(new(Lag, null, 2, []), view, isJson: false, shown);
         return shown.ToString();
     }
 }

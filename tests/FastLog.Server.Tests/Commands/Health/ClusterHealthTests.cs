@@ -25,9 +25,15 @@ public sealed class ClusterHealthTests : IAsyncLifetime
         await admin.CreateTopicAsync(new NewTopic("u") { Replicas = [[1, 3]] });
 
         await _cluster.StopAsync(3);
-        await UntilAsync(checks => Has(checks, HealthStatus.Warning, "2 of 3 are active; fenced: 3")
+        await UntilAsync(checks => Has(checks, HealthStatus.Warning, "node 3 is down, so only 2 of 3 brokers")
             && Has(checks, HealthStatus.Failed, "1 of 2 partitions have no leader: t-0")
-            && Has(checks, HealthStatus.Warning, "u-0"));
+            && Has(checks, HealthStatus.Warning, "u-0")
+            && checks.Where(check => check is { Status: > HealthStatus.Ok, CausedBy: null, Name: not "disk-space" })
+                .Select(check => check.Name).SequenceEqual(["brokers"]));
+        var shown = new StringWriter();
+        (await ClusterHealthCommand.CheckAsync(Options, CancellationToken.None)).Write(isJson: false, shown);
+        Assert.Matches(
+            @"^failed +brokers +node 3 is down.*\n +Start node 3.*\n( .*\n)* +offline +- 1 of 2", $"{shown}");
 
         await _cluster.StartAsync(3);
         // How full the disk is under the tests is not theirs to judge.
@@ -37,7 +43,7 @@ public sealed class ClusterHealthTests : IAsyncLifetime
     [Fact]
     public async Task Three_brokers_that_make_topics_of_one_replica_say_so()
     {
-        await UntilAsync(checks => Has(checks, HealthStatus.Ok, "they get one replica although there are 3 brokers"));
+        await UntilAsync(checks => Has(checks, HealthStatus.Ok, "topics get one replica although there are 3 brokers"));
 
         Assert.Empty(ClusterChecks.NewTopics(2, [FactorOf("1")]));
         Assert.Empty(ClusterChecks.NewTopics(3, [FactorOf("3")]));

@@ -57,7 +57,7 @@ public sealed class DoctorTests
         Assert.Equal(3, CheckReport.Of([.. checks]).Write(isJson: false, text));
         Assert.Equal(
             """
-            warning  kernel  net.core.somaxconn is 128, socket.listen.backlog.size is 500
+            warning  kernel  socket.listen.backlog.size asks for 500, and the kernel's net.core.somaxconn allows 128
                              Run 'sysctl -w net.core.somaxconn=500': the kernel silently uses the smaller value.
 
             """,

@@ -125,7 +125,7 @@ public sealed class UnsyncedOutageTests : IAsyncLifetime
     private async Task AssertHealthyAsync(long nextOffset)
     {
         await _cluster.AgreeAsync();
-        await UntilSaidAsync("0 of 1 partition has no leader", "0 of 1 partition lacks in-sync replicas");
+        await UntilSaidAsync("0 of 1 partition has no leader", "0 of 1 partition has a replica that is out of sync");
         Assert.DoesNotMatch("lost-records|refusing-replicas|damaged", await HealthAsync());
         Assert.Equal(nextOffset, await WriteAsync());
     }

@@ -63,7 +63,7 @@ public class ClusterOutputTests
 
             BROKER  ENDPOINT   RACK  STATE
                  1  host:9092  r1    running
-                12  gone:9092  -     fenced
+                12  gone:9092  -     down
 
             VERSION   NODES
             1.2.0+ab  1,12

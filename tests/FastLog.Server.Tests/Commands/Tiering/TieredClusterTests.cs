@@ -116,6 +116,26 @@ public sealed class TieredClusterTests : IAsyncLifetime
         Assert.DoesNotContain("fastlog_remote_size_bytes{topic=\"plain\"}", page.Keys);
     }
 
+    [Fact]
+    public async Task A_coordinator_learns_the_age_of_tiered_and_of_distant_records_without_a_download()
+    {
+        await _admin.CreateTopicAsync(new NewTopic("far") { Replicas = [[2]] });
+        await _admin.CreateTopicAsync(new NewTopic("__consumer_offsets") { Replicas = [[1]] });
+        await _cluster.AgreeAsync();
+        await using var producer = new Producer(new() { BootstrapServers = _cluster.BootstrapServers });
+        await producer.ProduceAsync("far", new ProducerRecord());
+
+        foreach (var name in (string[])["t", "far"])
+        {
+            await _admin.AlterGroupOffsetsAsync(
+                name, new Dictionary<TopicAndPartition, OffsetAndMetadata> { [new(name, 0)] = new(0) });
+            await Wait.UntilAsync(async () =>
+                (await ScrapeAsync()).GetValueOrDefault($"fastlog_group_behind_seconds{{group=\"{name}\"}}") > 0);
+        }
+
+        Assert.Equal(0, (await ScrapeAsync())["fastlog_remote_downloaded_bytes_total"]);
+    }
+
     // KAFKA-19530
     [Fact]
     public async Task The_lag_keeps_rising_while_the_store_is_down_and_health_and_events_tell_of_it()
@@ -136,6 +156,8 @@ public sealed class TieredClusterTests : IAsyncLifetime
         Assert.True(page[Kafka + "remotecopyerrors_total"] > 0);
         Assert.Matches(@"3.3 KiB  3.3 KiB for [\d.]+ s", await DescribeAsync("t", isJson: false));
         Assert.Contains("tiered storage fails", await GetAsync("health"));
+        await Wait.UntilAsync(async () =>
+            (await _admin.ListBacklogsAsync(1)).Any(one => one is { Kind: "upload", Bytes: > 0, Problem: not null }));
 
         Directory.Move(Store + ".away", Store);
         await UntilHealthAsync(HealthStatus.Ok, "uploads keep up");

@@ -33,10 +33,10 @@ export const Badge = (props: { tone?: Tone; children: Children }) => (
   <span class={`badge ${props.tone ?? ""}`}>{props.children}</span>
 );
 
-export function Stat(props: { label: string; tone?: Tone; href?: string; children: Children }) {
+export function Stat(props: { label: string; tone?: Tone; href?: string; note?: Children; children: Children }) {
   const content = (
     <>
-      <span>{props.label}</span> <strong>{props.children}</strong>
+      <span>{props.label}</span> <strong>{props.children}</strong> {props.note}
     </>
   );
   const classes = `stat ${props.tone ?? ""}`;
@@ -98,6 +98,35 @@ export const Problem = ({ error, retry }: { error?: Failure; retry?: () => void 
       {retry && <button onClick={retry}>Try again</button>}
     </div>
   ) : null;
+
+/** Shows the commands in a broker's sentence as code. */
+export const Prose = ({ text }: { text: string | null }) => (
+  <>{text?.split(/'(fastlog [^']*)'/).map((part, at) => (at % 2 ? <code>{part}</code> : part))}</>
+);
+
+/** Something that is wrong: the cause, then what follows from it, then the remedy. */
+export const Finding = (props: {
+  tone: Tone;
+  label: string;
+  title: Children;
+  advice: string | null;
+  children?: Children;
+}) => (
+  <article class="finding">
+    <Badge tone={props.tone}>{props.label}</Badge>
+    <div>
+      <p>
+        <b>{props.title}</b>
+      </p>
+      {props.children}
+      {props.advice && (
+        <p>
+          <span class="muted">What to do:</span> <Prose text={props.advice} />
+        </p>
+      )}
+    </div>
+  </article>
+);
 
 const reasonsMax = 5;
 

@@ -4,7 +4,7 @@ import { Badge, Heading, Loaded, Replicas, Stat, Tabs } from "../parts/layout";
 import { List } from "../parts/tables";
 import { link } from "../route";
 import { Cordon } from "./balancing";
-import { type BrokerRow, type Controller, type Disk, Disks, roleOf, State } from "./cluster";
+import { type BrokerRow, type Controller, type Disk, Disks, roleOf, State, withInternal } from "./cluster";
 import { Configs } from "./configs";
 import { Traffic } from "./traffic";
 
@@ -82,7 +82,7 @@ const Fenced = ({ broker, heardAtMs, offline }: BrokerState) => (
   <div class="notice bad" role="status">
     <div>
       <p>
-        Broker {broker.id} is down, or has not caught up yet.
+        Broker {broker.id} is down: it has stopped, is still starting, or cannot reach the controllers.
         {heardAtMs && ` It was last heard at ${time(heardAtMs)}.`}
       </p>
       <p>
@@ -102,14 +102,16 @@ function Overview({ path, broker, controller, underReplicated, offline, disks }:
   return (
     <>
       <div class="stats">
-        <Stat label="Leaders">{count(broker.leaders)}</Stat>
-        <Stat label="Replicas" href={href}>
+        <Stat label="Leaders" note={withInternal}>
+          {count(broker.leaders)}
+        </Stat>
+        <Stat label="Replicas" note={withInternal} href={href}>
           {count(broker.replicas)}
         </Stat>
-        <Stat label="Under-replicated" tone={underReplicated ? "warn" : undefined} href={href}>
+        <Stat label="Under-replicated" note={withInternal} tone={underReplicated ? "warn" : undefined} href={href}>
           {count(underReplicated)}
         </Stat>
-        <Stat label="Offline partitions" tone={offline ? "bad" : undefined} href={href}>
+        <Stat label="Offline partitions" note={withInternal} tone={offline ? "bad" : undefined} href={href}>
           {count(offline)}
         </Stat>
         {controller && (

@@ -1,8 +1,9 @@
 import { useApi } from "../api";
-import { bytes, compact, duration } from "../format";
+import { bytes, compact, duration, rate } from "../format";
 import { Badge, Bar, Card, Heading, Loaded, type Tone } from "../parts/layout";
 import { type Column, Table } from "../parts/tables";
 import { here, link, route } from "../route";
+import type { ClusterState } from "./cluster";
 
 type Resource = { kind: string; device: string | null; busy: number | null; load: number | null; detail: string };
 
@@ -16,7 +17,7 @@ type Cost = {
   advice: string | null;
 };
 
-type Broker = {
+export type BrokerCapacity = {
   brokerId: number;
   summary: string;
   seconds: number;
@@ -31,13 +32,28 @@ type Broker = {
 
 const Unknown = () => <span class="muted">unknown</span>;
 
-// Disks are sold in decimal units, and the brokers' sentences use them too.
-const rate = (value: number | null) => (value === null ? <Unknown /> : `${(value / 1e6).toFixed(1)} MB/s`);
+const rateOf = (value: number | null) => (value === null ? <Unknown /> : rate(value));
+
+const diskLimits: Record<string, string> = { "disk-bytes": "bandwidth", "disk-iops": "IOPS", disk: "throughput" };
+const nameOf = (kind: string) => (kind in diskLimits ? `disk ${diskLimits[kind]}` : kind.replace("-", " "));
+
+/** A disk has several limits. Its row is that of the nearest one, with the measurements of all. */
+function rowsOf(resources: Resource[]) {
+  const keyOf = ({ device, kind }: Resource) => device ?? kind;
+  return [...new Set(resources.map(keyOf))].map((key) => {
+    const limits = resources.filter((one) => keyOf(one) === key);
+    const loadMax = Math.max(...limits.map(({ load }) => load ?? -1));
+    const nearest = limits.find(({ load }) => load === loadMax) ?? limits.at(-1)!;
+    return { ...nearest, details: [...new Set(limits.map(({ detail }) => detail))] };
+  });
+}
 
 const toneOf = (load: number | null): Tone => (load === null || load < 0.7 ? undefined : load < 0.9 ? "warn" : "bad");
 
-const loadOf = ({ nearest, resources }: Broker) =>
+const loadOf = ({ nearest, resources }: BrokerCapacity) =>
   nearest ? Math.max(...resources.map(({ load }) => load ?? 0)) : null;
+
+export const isAtLimit = (broker: BrokerCapacity) => toneOf(loadOf(broker)) === "bad";
 
 const share = (value: number | null, tone?: Tone) =>
   value === null ? (
@@ -50,20 +66,30 @@ const share = (value: number | null, tone?: Tone) =>
 
 const costColumns: Column<Cost>[] = [
   ["Cost", (row) => share(row.share)],
-  ["In", (row) => rate(row.receivedBytesPerSecond), "number"],
-  ["Out", (row) => rate(row.sentBytesPerSecond), "number"],
+  ["In", (row) => rateOf(row.receivedBytesPerSecond), "number"],
+  ["Out", (row) => rateOf(row.sentBytesPerSecond), "number"],
   ["Batch", (row) => bytes(row.batchBytes), "number"],
 ];
 
 export const Capacity = () => (
   <>
     <Heading title="Capacity" about="What limits each broker, and how much more of the same traffic it could take." />
-    <Loaded answer={useApi<{ brokers: Broker[] }>("capacity")}>{({ brokers }) => <Brokers brokers={brokers} />}</Loaded>
+    <Loaded answer={useApi<{ brokers: BrokerCapacity[] }>("capacity")}>
+      {({ brokers }) => <Brokers brokers={brokers} />}
+    </Loaded>
   </>
 );
 
-function Brokers({ brokers }: { brokers: Broker[] }) {
-  const chosen = brokers.find(({ brokerId }) => `${brokerId}` === route().query.broker) ?? brokers.at(0);
+function Brokers({ brokers }: { brokers: BrokerCapacity[] }) {
+  const states = useApi<ClusterState>("cluster").data?.brokers;
+  const isDown = ({ brokerId }: BrokerCapacity) => states?.some(({ id, fenced }) => id === brokerId && fenced);
+  const ifRunning = ([title, cell, kind]: Column<BrokerCapacity>): Column<BrokerCapacity> => [
+    title,
+    (row) => (isDown(row) ? "–" : cell(row)),
+    kind,
+  ];
+  const chosen =
+    brokers.find(({ brokerId }) => `${brokerId}` === route().query.broker) ?? brokers.find(isAtLimit) ?? brokers.at(0);
   return (
     <>
       <section class="card">
@@ -71,11 +97,19 @@ function Brokers({ brokers }: { brokers: Broker[] }) {
           label="Brokers"
           rows={brokers}
           columns={[
-            ["Broker", ({ brokerId }) => <a href={here({ broker: brokerId })}>Broker {brokerId}</a>],
-            ["Nearest limit", (row) => (row.nearest ? <Badge>{row.nearest}</Badge> : <Unknown />)],
-            ["Load", (row) => share(loadOf(row), toneOf(loadOf(row)))],
-            ["Appends", (row) => rate(row.bytesPerSecond), "number"],
-            ["Estimated peak", (row) => rate(row.peakBytesPerSecond), "number"],
+            [
+              "Broker",
+              (row) => (
+                <>
+                  <a href={here({ broker: row.brokerId })}>Broker {row.brokerId}</a>{" "}
+                  {isDown(row) && <Badge tone="bad">Down</Badge>}
+                </>
+              ),
+            ],
+            ifRunning(["Nearest limit", (row) => (row.nearest ? <Badge>{nameOf(row.nearest)}</Badge> : <Unknown />)]),
+            ifRunning(["Load", (row) => share(loadOf(row), toneOf(loadOf(row)))]),
+            ifRunning(["Appends", (row) => rateOf(row.bytesPerSecond), "number"]),
+            ifRunning(["Estimated peak", (row) => rateOf(row.peakBytesPerSecond), "number"]),
           ]}
         />
       </section>
@@ -85,7 +119,7 @@ function Brokers({ brokers }: { brokers: Broker[] }) {
   );
 }
 
-const Resources = ({ broker }: { broker: Broker }) => (
+const Resources = ({ broker }: { broker: BrokerCapacity }) => (
   <Card
     title={`Broker ${broker.brokerId}`}
     tools={broker.seconds > 0 && <span class="muted">Last {duration(1000 * Math.round(broker.seconds))}</span>}
@@ -102,20 +136,23 @@ const Resources = ({ broker }: { broker: Broker }) => (
     </div>
     <Table
       label="Resources"
-      rows={broker.resources}
+      rows={rowsOf(broker.resources)}
       columns={[
         [
           "Resource",
           (row) => (
             <span>
-              <b>{row.kind}</b> {row.device}
+              <b>{row.device ? "disk" : nameOf(row.kind)}</b> {row.device}
+              {row.device && (
+                <small>{row.load === null ? "no limit is known yet" : `limited by its ${diskLimits[row.kind]}`}</small>
+              )}
             </span>
           ),
           "wrap",
         ],
         ["Busy", (row) => share(row.busy)],
         ["Load", (row) => share(row.load, toneOf(row.load))],
-        ["Measured", (row) => row.detail, "wrap"],
+        ["Measured", (row) => row.details.map((detail) => <p>{detail}</p>), "wrap"],
       ]}
     />
     {broker.seconds > 0 && (
@@ -127,7 +164,7 @@ const Resources = ({ broker }: { broker: Broker }) => (
   </Card>
 );
 
-const Costs = ({ broker }: { broker: Broker }) => (
+const Costs = ({ broker }: { broker: BrokerCapacity }) => (
   <>
     <Card title="Topics that cost most">
       <Table

@@ -29,6 +29,7 @@ export type ClusterState = {
   disks: Disk[];
 };
 
+export const withInternal = "with internal topics";
 const notKnown = "Not known: this takes the right to describe the cluster, and nodes that answer.";
 
 export function Cluster() {
@@ -59,23 +60,29 @@ function Figures({ brokers, topics, partitions, underReplicated, offline }: Clus
   const online = brokers.filter((broker) => !broker.fenced).length;
   return (
     <div class="stats">
-      <Stat label="Brokers online" tone={online < brokers.length ? "warn" : undefined}>
+      <Stat label="Brokers running" tone={online < brokers.length ? "warn" : undefined}>
         {online} of {brokers.length}
       </Stat>
-      <Stat label="Topics" href={link("topics")}>
+      <Stat label="Topics" note="without internal topics" href={link("topics")}>
         {count(topics)}
       </Stat>
-      <Stat label="Partitions" href={link("topics", { show: "all", sort: "partitions" })}>
+      <Stat label="Partitions" note={withInternal} href={link("topics", { show: "all", sort: "partitions" })}>
         {count(partitions)}
       </Stat>
       <Stat
         label="Under-replicated"
+        note={withInternal}
         tone={underReplicated ? "warn" : undefined}
         href={link("topics", { show: "under-replicated" })}
       >
         {count(underReplicated)}
       </Stat>
-      <Stat label="Offline partitions" tone={offline ? "bad" : undefined} href={link("topics", { show: "offline" })}>
+      <Stat
+        label="Offline partitions"
+        note={withInternal}
+        tone={offline ? "bad" : undefined}
+        href={link("topics", { show: "offline" })}
+      >
         {count(offline)}
       </Stat>
     </div>
@@ -84,16 +91,16 @@ function Figures({ brokers, topics, partitions, underReplicated, offline }: Clus
 
 export const State = ({ fenced, cordoned }: BrokerRow) => (
   <>
-    {fenced ? <Badge tone="bad">Fenced</Badge> : <Badge tone="good">Online</Badge>}
+    {fenced ? <Badge tone="bad">Down</Badge> : <Badge tone="good">Running</Badge>}
     {cordoned && <Badge tone="warn">Cordoned</Badge>}
   </>
 );
 
-export const roleOf = (node: Controller) => (node.leader ? "Leader" : node.offline ? "Offline" : "Follower");
+export const roleOf = (node: Controller) => (node.leader ? "Leader" : node.offline ? "Down" : "Follower");
 
 const Nodes = ({ brokers, controllers }: ClusterState) => (
   <div class="beside">
-    <Card title="Brokers">
+    <Card title="Brokers" tools={<span class="muted">Counts include internal topics</span>}>
       <LongTable
         label="Brokers"
         rows={brokers}

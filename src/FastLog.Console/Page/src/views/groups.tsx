@@ -1,13 +1,15 @@
 import { get, lastHour, type Paged, send, usePolled } from "../api";
-import { compact, count, duration, plural } from "../format";
+import { capital, compact, count, duration, plural, time } from "../format";
 import { Chart } from "../parts/chart";
 import { Action } from "../parts/forms";
-import { Badge, Bar, Heading, Loaded, Missing, Tabs } from "../parts/layout";
-import { type Column, Filter, List, PagedTable } from "../parts/tables";
+import { Badge, Bar, Finding, Heading, Loaded, Missing, Stat, Tabs } from "../parts/layout";
+import { type Column, Filter, List, PagedTable, Table } from "../parts/tables";
 import { go, link, route } from "../route";
+import { Backlogs } from "./backlogs";
 import { Configs } from "./configs";
 import { DeadLetters, type Queue, QueueFigures } from "./queue";
 import { Reset } from "./reset";
+import { type GroupFinding, type Standing, timeBehind, toneOf, Trend } from "./standing";
 
 type GroupRow = {
   id: string;
@@ -17,13 +19,25 @@ type GroupRow = {
   topics: string[];
   lag: number | null;
   missing: number;
+  standing: Standing | null;
 };
 export type TopicPartition = { topic: string; partition: number };
 type LagRow = TopicPartition &
   Record<"committed" | "end" | "lag" | "behindMs" | "inFlight", number | null> &
   Record<"clientId" | "problem", string | null>;
 type Sample = { atMs: number; total: number; partitions: Record<string, number> };
-type GroupDetails = { group: GroupRow; partitions: Paged<LagRow>; history: Sample[]; queue: Queue | null };
+type GroupDetails = {
+  group: GroupRow;
+  partitions: Paged<LagRow>;
+  history: Sample[];
+  queue: Queue | null;
+  coordinator: number | null;
+  protocolType: string;
+  assignor: string;
+  findings: GroupFinding[];
+  rebalances: Rebalance[];
+};
+type Rebalance = { atMs: number; memberId: string | null; reason: string };
 type Member = {
   memberId: string;
   instanceId: string | null;
@@ -51,12 +65,18 @@ const lagOf = ({ lag, missing }: GroupRow) =>
 
 export const Groups = () => (
   <>
-    <Heading title="Groups" />
+    <Heading title="Groups" about="Time behind is the age of the oldest record that a group has not read." />
     <List<GroupRow>
       label="groups"
       path="groups"
-      query={{ sort: route().query.sort ?? "lag" }}
-      tools={<Filter name="sort" label="Sort" options={{ "": "Most lag first", name: "By name" }} />}
+      query={{ sort: route().query.sort ?? "behind" }}
+      tools={
+        <Filter
+          name="sort"
+          label="Sort"
+          options={{ "": "Most time behind first", lag: "Most records behind first", name: "By name" }}
+        />
+      }
       periodMs={10_000}
       empty={
         <>
@@ -65,13 +85,23 @@ export const Groups = () => (
       }
       columns={[
         ["Group", ({ id }) => <a href={link("groups", { id })}>{id}</a>, "wrap"],
-        ["State", GroupState],
-        ["Type", (group) => group.type],
+        ["Time behind", (group) => <b>{timeBehind(group.standing)}</b>, "number"],
+        ["Trend", Trend, "wrap"],
+        [
+          "State",
+          (group) => (
+            <>
+              <GroupState {...group} />
+              <small>{group.type} group</small>
+            </>
+          ),
+        ],
         ["Topics", (group) => some(group.topics, 3), "wrap"],
         ["Members", (group) => count(group.members), "number"],
-        ["Lag", (group) => <b>{lagOf(group)}</b>, "number"],
+        ["Lag in records", lagOf, "number"],
       ]}
     />
+    <Backlogs />
   </>
 );
 
@@ -108,21 +138,90 @@ export function Group({ id }: { id: string }) {
       </Heading>
       <Loaded answer={answer}>
         {(state) => (
-          <Tabs
-            keep={{ id }}
-            tabs={{
-              Lag: <Lag {...state} />,
-              Members: <Members id={id} hasTasks={state.group.type === "streams"} />,
-              ...(state.group.type === "share" && { "Dead letters": <DeadLetters id={id} /> }),
-              "Reset offsets": <Reset id={id} topics={state.group.topics} />,
-              Configuration: <Configs type="group" name={id} />,
-            }}
-          />
+          <>
+            <Summary {...state} />
+            <Tabs
+              keep={{ id }}
+              tabs={{
+                Lag: <Lag {...state} />,
+                Members: <Members id={id} hasTasks={state.group.type === "streams"} />,
+                ...(state.group.type === "share"
+                  ? { "Dead letters": <DeadLetters id={id} /> }
+                  : { Rebalances: <Rebalances {...state} /> }),
+                "Reset offsets": <Reset id={id} topics={state.group.topics} />,
+                Configuration: <Configs type="group" name={id} />,
+              }}
+            />
+          </>
         )}
       </Loaded>
     </>
   );
 }
+
+const protocols: Record<string, string> = {
+  classic: "members assign partitions",
+  consumer: "KIP-848",
+  share: "KIP-932",
+  streams: "KIP-1071",
+};
+
+const Summary = ({ group: { standing, type }, coordinator, protocolType, assignor, findings }: GroupDetails) => (
+  <>
+    {findings.length > 0 && (
+      <section class="card" aria-label="Findings">
+        {findings.map(({ reason, advice }) => (
+          <Finding tone="warn" label="Warning" title={reason} advice={advice} />
+        ))}
+      </section>
+    )}
+    <div class="stats">
+      <Stat label="Time behind" note="oldest unread record">
+        {timeBehind(standing)}
+      </Stat>
+      {standing && (
+        <Stat label="Trend" tone={toneOf(standing)} note={standing.forecast}>
+          {capital(standing.label)}
+        </Stat>
+      )}
+      {coordinator !== null && (
+        <Stat label="Coordinator" href={link("cluster", { id: coordinator })}>
+          Broker {coordinator}
+        </Stat>
+      )}
+      <Stat
+        label="Protocol"
+        note={["", "consumer", type].includes(protocolType) ? protocols[type] : `for ${protocolType}`}
+      >
+        {type}
+      </Stat>
+      <Stat label="Assignor">{assignor || "–"}</Stat>
+    </div>
+  </>
+);
+
+const Rebalances = ({ rebalances }: GroupDetails) => (
+  <section class="card">
+    <Table
+      label="Rebalances"
+      rows={rebalances}
+      empty="The coordinator reports none. It remembers the last 20 since it took the group over."
+      columns={[
+        ["Time", (row) => time(row.atMs)],
+        [
+          "Reason",
+          (row) => (
+            <>
+              {capital(row.reason)}
+              <small>{row.memberId}</small>
+            </>
+          ),
+          "rest",
+        ],
+      ]}
+    />
+  </section>
+);
 
 const inFlight: Column<LagRow> = ["In flight", (row) => count(row.inFlight), "number"];
 
@@ -188,10 +287,26 @@ const tasks: Column<Member>[] = [
   ["Standby tasks", (member) => some(member.streams?.standbyTasks ?? [], 12), "wrap"],
 ];
 
+function RemoveMember({ id, member }: { id: string; member: Member }) {
+  async function run() {
+    await send("DELETE", "group/members", undefined, { id, member: member.memberId });
+    return `Removed ${member.clientId} from ${id}.`;
+  }
+  return (
+    <Action label="Remove" title={`Remove ${member.instanceId ?? member.clientId}`} run={run}>
+      <p>
+        The other members get its partitions, and read again what it has not committed. If its consumer still runs, it
+        joins again.
+      </p>
+    </Action>
+  );
+}
+
 const Members = ({ id, hasTasks }: { id: string; hasTasks: boolean }) => (
   <List<Member>
     label="members"
     path="group/members"
+    keyOf={(member) => member.memberId}
     query={{ id }}
     empty="The group has no members. Start a consumer with this group id."
     columns={[
@@ -208,6 +323,7 @@ const Members = ({ id, hasTasks }: { id: string; hasTasks: boolean }) => (
       ["Host", (member) => member.host],
       ["Assignment", (member) => partitionNames(member.assignment), "wrap"],
       ...(hasTasks ? tasks : []),
+      ["Actions", (member) => <RemoveMember id={id} member={member} />, "actions"],
     ]}
   />
 );

@@ -1,0 +1,108 @@
+using FastLog.Client;
+using static System.FormattableString;
+
+namespace FastLog.Operations.Groups;
+
+/// <summary>Says why a group is in trouble, and what to do; asks nobody.</summary>
+internal static class GroupFindings
+{
+    private const int RebalancesJudgedMax = 6;
+
+    // One partition with this share of the lag is a problem that more consumers cannot solve.
+    private const double SkewedShare = 0.8;
+
+    public static IEnumerable<(string Reason, string Advice)> Of(GroupReport report)
+    {
+        var (outlook, lag) = (report.Standing.Outlook, report.Lag);
+        if (outlook.KeepsRebalancing && report.Rebalances.Count > 0)
+        {
+            yield return Restless(report.Rebalances);
+        }
+
+        if (lag.Partitions.FirstOrDefault(one => one.Partition == outlook.StalledPartition) is { Lag: > 0 } stalled)
+        {
+            yield return Stalled(lag.Group, stalled, GroupStanding.ShowTime(outlook.StalledMs ?? 0));
+        }
+        else if (outlook.Trend == LagTrend.FallingBehind)
+        {
+            var rate = outlook.GrowthPerSecond < 1.5
+                ? Invariant($"{60 * outlook.GrowthPerSecond:0.#} records a minute")
+                : Invariant($"{outlook.GrowthPerSecond:N0} records a second");
+            yield return ($"The group reads more slowly than producers write: its lag grows by {rate}.", Relief(lag));
+        }
+
+        if (report.Standing.Expired is > 0 and var expired)
+        {
+            yield return (
+                Invariant($"{expired:N0} {(expired == 1 ? "record was" : "records were")} deleted before the group ")
+                    + "got there. Deleted records do not count as lag.",
+                "Its consumers go on where auto.offset.reset says. To lose no more, raise the topic's retention.");
+        }
+        else if (outlook.OvertakenInMs is < TimeSpan.MillisecondsPerDay and var ms)
+        {
+            yield return (
+                "Retention may delete records that the group has not read "
+                    + (ms == 0 ? "at any moment." : $"in {GroupStanding.ShowTime(ms)}."),
+                "Raise retention.ms or retention.bytes of its topics until it has caught up.");
+        }
+    }
+
+    private static (string, string) Restless(IReadOnlyList<GroupRebalance> rebalances)
+    {
+        // Members join because they were gone, and the others rejoin then. So the way they went is the cause.
+        var usual = rebalances.Take(RebalancesJudgedMax).GroupBy(one => one.Cause)
+            .MaxBy(same => (same.Key is not (RebalanceCause.Joined or RebalanceCause.Rejoined), same.Count()))!.First();
+        var advice = usual.Cause switch
+        {
+            RebalanceCause.SessionExpired => "Look for crashes, long pauses or network faults of that client, or "
+                + "raise its session timeout.",
+            RebalanceCause.TooSlow => "Lower that client's max.poll.records, or raise its max.poll.interval.ms.",
+            RebalanceCause.Left or RebalanceCause.Joined => "Unless you are deploying it, read that client's log: it "
+                + "keeps restarting, or exceeds max.poll.interval.ms between polls. With group.instance.id, a restart "
+                + "needs no rebalance.",
+            RebalanceCause.TopicsChanged => "Subscribe to fewer topics that are created and deleted.",
+            RebalanceCause.NotStored => "'fastlog cluster health' says why __consumer_offsets takes no writes.",
+            _ => "Let all members subscribe once, to the same topics and with the same settings.",
+        };
+        return ($"The group keeps rebalancing, mostly because {GroupReport.ReasonFor(usual)}.", advice);
+    }
+
+    private static (string, string) Stalled(GroupDescription group, PartitionLag stalled, string time)
+    {
+        var rest = $"its offset in {stalled.Partition} has stayed at {stalled.Committed} for at least {time}";
+        return stalled switch
+        {
+            _ when group.Members.Count == 0 => (
+                $"The group has no members, and {rest}.",
+                "Start its consumers, or delete the group if nobody needs it."),
+            { Unread.WaitsForTransaction: true } => (
+                $"An open transaction holds the group up: {rest}.",
+                "Find it with 'fastlog transaction list --state Ongoing', and restart its producer."),
+            _ when group.Type == "share" => (
+                $"The group does not finish a record: {rest}.",
+                "Unless its deliveries are delayed on purpose, read the logs of its members."),
+            { Owner: { } owner } => (
+                $"The group is stuck: {rest}, although {GroupReport.NameOf(owner.ClientId, owner.Host)} has that "
+                    + "partition and records wait.",
+                "That client hangs, fails on a record, or does not commit. Read its log, then restart it or remove "
+                    + "the member. To skip a bad record, stop the group and reset its offsets."),
+            _ => (
+                $"No member of the group reads {stalled.Partition}: {rest}.",
+                "If the group is rebalancing, look for a member that does not respond. If it no longer needs the "
+                    + "topic, delete those offsets with 'fastlog group delete GROUP --topic TOPIC'."),
+        };
+    }
+
+    private static string Relief(GroupLag lag)
+    {
+        var (worst, members) = (lag.Partitions.MaxBy(one => one.Lag), lag.Group.Members.Count);
+        return members == 0 ? "It has no members. Start its consumers, unless they assign partitions themselves."
+            : lag.Group.Type == "share" ? "Add consumers, or make them faster."
+            : lag.Partitions.Count > 1 && worst is { Owner: { } owner } && worst.Lag >= SkewedShare * lag.Total
+                ? $"Most of the lag is in {worst.Partition}. Check {GroupReport.NameOf(owner.ClientId, owner.Host)}, "
+                    + "and whether a few keys get most of the records."
+            : members < lag.Partitions.Count
+                ? $"Add consumers, or make them faster: it has {members} for {lag.Partitions.Count} partitions."
+            : "Each partition has its own consumer. Make them faster, or add partitions and consumers.";
+    }
+}
