@@ -23,7 +23,9 @@ internal sealed class SearchAllowance(DiskExecutor disk, TimeProvider time)
     {
         lock (_gate)
         {
-            return _waitingCount < WaitingMax ? _last = RunAfterAsync(_last, searches, late) : Task.CompletedTask;
+            return _waitingCount < WaitingMax && !disk.IsHanging(DiskClass.Consumer)
+                ? _last = RunAfterAsync(_last, searches, late)
+                : Task.CompletedTask;
         }
     }
 

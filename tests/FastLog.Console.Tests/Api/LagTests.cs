@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using FastLog.Client;
+using FastLog.Network;
 using FastLog.Operations.Groups;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -116,8 +117,10 @@ public sealed class LagTests(LagTests.Node node) : IClassFixture<LagTests.Node>
         Assert.Empty(await Admin.DescribeGroupOutlooksAsync(["secret"]));
 
         await ReserveAsync(AclResourceType.Group);
+        using var pool = new PinnedBlockPool();
+        var endpoint = (await Admin.DescribeBrokersAsync())[0].Endpoint;
         await using var wire = await BrokerConnection.OpenAsync(
-            (await Admin.DescribeBrokersAsync())[0].Endpoint, new() { BootstrapServers = Servers }, Wait.Timeout());
+            endpoint, new() { BootstrapServers = Servers }, pool, continuesOnReadLoop: false, Wait.Timeout());
         var request = new DescribeClusterRequest { RebalancesOfGroup = "secret" };
         await Wait.UntilAsync(async () =>
             (await wire.RequestAsync(request, Wait.Timeout())).ErrorCode == ErrorCode.GroupAuthorizationFailed);

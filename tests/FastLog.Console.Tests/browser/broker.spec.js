@@ -287,10 +287,6 @@ test("a group shows members and lag, is reset and deleted", async ({ page, user 
   await user.click("Members");
   await expect(user.rows("members")).toHaveText([/orders-2/]);
   await user.sees(/Coordinator Broker 1.*Protocol (classic|consumer).*Assignor \w+/);
-  await user.act("Remove");
-  await user.click("Rebalances");
-  await expect(user.rows("Rebalances")).toContainText(["joined", "left (removed by an operator)", "joined"]);
-  await user.inspect("rebalances");
   consumer.kill("SIGTERM");
   await consumer.ended;
 
@@ -306,6 +302,19 @@ test("a group shows members and lag, is reset and deleted", async ({ page, user 
   await user.inspect("group");
   await user.act("Delete", { confirm: id });
   await user.sees("No groups yet");
+});
+
+test("a member is removed, and the rebalances say so", async ({ page, user }) => {
+  const consumer = broker.client("consume", "orders", "--group", "audit", "--from", "start");
+  await expect.poll(() => consumer.output).toContain("EUR");
+  await page.goto(`${broker.url}#/groups?id=audit&tab=members`);
+  await user.act("Remove");
+  await user.click("Rebalances");
+  await expect(user.rows("Rebalances")).toContainText(["joined", "left (removed by an operator)", "joined"]);
+  await user.inspect("rebalances");
+  consumer.kill("SIGTERM");
+  await consumer.ended;
+  await expect(() => broker.api("DELETE", "group?id=audit")).toPass();
 });
 
 test("one group catches up, another falls behind, and time ranks them", async ({ page, user }) => {

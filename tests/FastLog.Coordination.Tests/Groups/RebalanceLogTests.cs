@@ -26,7 +26,7 @@ public sealed class RebalanceLogTests
         var runner = new TurnRunner();
         runner.Beat(Heartbeats.Joining("a", "t"));
         runner.RefusesNext = true;
-        runner.Beat(Heartbeats.Joining("b", "t"));
+        runner.Run(turn => runner.Protocol.Heartbeat(turn, Heartbeats.Origin, Heartbeats.Joining("b", "t"), _ => { }));
         runner.Advance(60_000);
 
         Assert.Equal(["SessionExpired 1 a", "Joined 1 a"], Listed(runner.Group()));

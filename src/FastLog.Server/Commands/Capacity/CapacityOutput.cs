@@ -76,7 +76,8 @@ internal static class CapacityOutput
 
     private static string Percent(double? share) => Show(share, "0%");
 
-    private static string Rate(double? bytesPerSecond) => bytesPerSecond is { } rate ? Resource.ShowRate(rate) : Unknown;
+    private static string Rate(double? bytesPerSecond) =>
+        bytesPerSecond is { } rate ? Resource.ShowRate(rate) : Unknown;
 
     private static string Show(double? figure, string format) =>
         figure?.ToString(format, CultureInfo.InvariantCulture) ?? Unknown;

@@ -31,7 +31,7 @@ internal sealed record CheckReport(HealthStatus Status, IReadOnlyList<HealthChec
         var width = report.Checks.Max(check => check.Name.Length);
         var findings = report.Checks.Where(check => check.CausedBy is null)
             .Select(check => (Check: check, Consequences: report.ConsequencesOf(check)));
-        foreach (var (check, consequences) in findings.OrderBy(finding => finding.Consequences.Count == 0))
+        foreach (var (check, consequences) in findings.OrderBy(finding => finding.Check.Status == HealthStatus.Ok))
         {
             var status = consequences.Append(check).Max(one => one.Status) switch
             {

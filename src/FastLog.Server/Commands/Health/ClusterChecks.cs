@@ -81,7 +81,7 @@ internal static class ClusterChecks
         IReadOnlyDictionary<string, IReadOnlyList<PartitionState>> topics, Causes causes)
     {
         var total = topics.Values.Sum(partitions => partitions.Count);
-        var counted = topics.Keys.Any(InternalTopics.Contains) ? ", counting internal topics" : "";
+        var counted = topics.Keys.Any(InternalTopics.Contains) ? " (internal topics included)" : "";
         var (have, refuse) = total == 1 ? ("has", "refuses") : ("have", "refuse");
         var lack = $"{have} a replica that is out of sync";
         return
@@ -102,7 +102,7 @@ internal static class ClusterChecks
                 from state in topic.Value
                 where state.Has(trouble)
                 select (Name: $"{topic.Key}-{state.Partition.Index}", Missing: MissingFrom(state))).ToList();
-            var reason = $"{found.Count} of {Plural.Partitions(total)} {what}{counted}";
+            var reason = $"{found.Count} of {Plural.Partitions(total)}{counted} {what}";
             var check = found.Count == 0
                 ? HealthCheck.Ok(name, reason)
                 : new HealthCheck(
@@ -114,10 +114,17 @@ internal static class ClusterChecks
         }
     }
 
-    /// <summary>A fault for which a node gives up leadership also explains why its replicas are out of sync.</summary>
-    public static HealthCheck OfAilment(NodeAilment ailment, Causes causes)
+    /// <summary>A fault for which a node gives up leadership explains why its replicas are out of sync, and a store
+    /// that fails explains why its uploads wait.</summary>
+    public static HealthCheck OfAilment(NodeAilment ailment, IEnumerable<UploadFacts> uploads, Causes causes)
     {
         var check = AilmentCheck.Of(ailment.Kind, ailment.Text);
+        if (ailment.Kind is "upload-backlog" or "upload-stuck"
+            && uploads.Any(one => one.BrokerId == ailment.NodeId && one.Problem is not null))
+        {
+            return check with { CausedBy = "remote-storage" };
+        }
+
         return Enum.GetValues<AilmentKind>().Select(Ailment.NameOf).Contains(ailment.Kind)
             ? causes.Add(check, ailment.NodeId)
             : check;

@@ -132,7 +132,7 @@ internal static class ClusterHealthCommand
         }
 
         checks.AddRange(ClusterChecks.Replicas(troubles));
-        checks.AddRange(ailments.Select(ailment => ClusterChecks.OfAilment(ailment, causes)).Distinct());
+        checks.AddRange(ailments.Select(ailment => ClusterChecks.OfAilment(ailment, uploads, causes)).Distinct());
         checks.InsertRange(partitionsIndex, PreferenceChecks.Of(unmet, causes));
         checks.InsertRange(partitionsIndex, partitions is null ? [] : ClusterChecks.Partitions(partitions, causes));
         checks.AddRange(ClusterChecks.Damage(damage));

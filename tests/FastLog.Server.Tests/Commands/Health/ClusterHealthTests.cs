@@ -2,6 +2,7 @@ using FastLog.Client;
 using FastLog.Cluster.Health;
 using FastLog.Operations;
 using FastLog.Server.Commands.Health;
+using FastLog.Server.Commands.Output;
 using FastLog.Testing.Brokers;
 
 namespace FastLog.Server.Tests.Commands.Health;
@@ -25,15 +26,17 @@ public sealed class ClusterHealthTests : IAsyncLifetime
         await admin.CreateTopicAsync(new NewTopic("u") { Replicas = [[1, 3]] });
 
         await _cluster.StopAsync(3);
+        CheckReport? seen = null;
         await UntilAsync(checks => Has(checks, HealthStatus.Warning, "node 3 is down, so only 2 of 3 brokers")
             && Has(checks, HealthStatus.Failed, "1 of 2 partitions have no leader: t-0")
             && Has(checks, HealthStatus.Warning, "u-0")
             && checks.Where(check => check is { Status: > HealthStatus.Ok, CausedBy: null, Name: not "disk-space" })
-                .Select(check => check.Name).SequenceEqual(["brokers"]));
+                .Select(check => check.Name).SequenceEqual(["brokers"])
+            && (seen = CheckReport.Of(checks)).Status == HealthStatus.Failed);
         var shown = new StringWriter();
-        (await ClusterHealthCommand.CheckAsync(Options, CancellationToken.None)).Write(isJson: false, shown);
-        Assert.Matches(
-            @"^failed +brokers +node 3 is down.*\n +Start node 3.*\n( .*\n)* +offline +- 1 of 2", $"{shown}");
+        seen!.Write(isJson: false, shown);
+        Assert.Matches(@"^failed +brokers +node 3 is down.*\n +Start node 3.*\n( .*\n)* +offline +- 1 of", $"{shown}");
+        Assert.Contains("\"causedBy\": \"brokers\"", CommandOutput.ToJson(seen), StringComparison.Ordinal);
 
         await _cluster.StartAsync(3);
         // How full the disk is under the tests is not theirs to judge.

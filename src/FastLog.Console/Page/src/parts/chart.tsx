@@ -1,13 +1,16 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import uPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
-import { time } from "../format";
 import { Card } from "./layout";
 
 // These can be told apart on both backgrounds.
 const colors = ["#14a394", "#7c7ff5", "#d98a14", "#e0568f", "#3b9be8", "#7fa82a", "#8b95a5"];
 const height = 150;
 const windowSecondsMin = 60;
+const grid = { stroke: "#8b95a52a", width: 1 };
+
+/** Local time as 18:30:00, whichever locales the browser has. */
+const clock = (ms: number) => new Date(ms).toTimeString().slice(0, 8);
 
 type Props<T> = {
   title: string;
@@ -52,15 +55,16 @@ export function Chart<T extends { atMs: number }>({ title, samples, series, form
           {
             ...axis,
             size: 26,
-            space: 90,
-            grid: { show: false },
-            values: (_, ticks) => ticks.map((at) => time(at * 1000).slice(11)),
+            space: 70,
+            gap: 8,
+            grid,
+            values: (_, ticks) => ticks.map((at) => clock(at * 1000)),
           },
           {
             ...axis,
             size: 62,
             space: 26,
-            grid: { stroke: "#8b95a52a", width: 1 },
+            grid,
             values: (_, ticks) => ticks.map(format),
             ...(binary && { incrs: Array.from({ length: 45 }, (_, at) => 2 ** at) }),
           },
@@ -101,6 +105,7 @@ export function Chart<T extends { atMs: number }>({ title, samples, series, form
           {name} <b>{format(shown ? series[name](shown) : null)}</b>
         </li>
       ))}
+      {shown && <li>at {clock(shown.atMs)}</li>}
     </ul>
   );
   return (

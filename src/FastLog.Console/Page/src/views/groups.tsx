@@ -160,7 +160,7 @@ export function Group({ id }: { id: string }) {
 }
 
 const protocols: Record<string, string> = {
-  classic: "members assign partitions",
+  classic: "the clients assign",
   consumer: "KIP-848",
   share: "KIP-932",
   streams: "KIP-1071",

@@ -79,7 +79,7 @@ export function Health() {
         <Finding
           tone="warn"
           label="Capacity"
-          advice={advice.join(" ")}
+          advice={advice.at(0) ?? null}
           title={
             <>
               <a href={link("capacity", { broker: brokerId })}>Broker {brokerId} is saturated.</a> {summary}
