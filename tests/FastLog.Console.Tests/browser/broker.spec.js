@@ -424,7 +424,7 @@ test("a mirror shows its lag, and is paused and resumed", async ({ page, user })
   await expect(copy.api("DELETE", "topics/orders/records")).rejects.toThrow("read-only copy of mirror old");
   await user.click("old");
   await user.click("Cluster");
-  await expect(user.rows("Checks").filter({ hasText: "mirror" })).toContainText(/old.*paused/);
+  await expect(page.getByRole("article").filter({ hasText: "mirror" })).toContainText(/old.*paused/);
   await page.goBack();
   await user.act("Resume");
   await user.click("Topics");

@@ -57,8 +57,8 @@ export function Health() {
         {worst && <button onClick={() => setShowsAll(!showsAll)}>{showsAll ? "Only problems" : "All checks"}</button>}
       </header>
       {error?.status !== 403 && <Problem error={error} />}
-      {findings.map(({ status, reason, advice, consequences }) => (
-        <Finding tone={tones[status]} label={status} title={sentence(reason)} advice={advice}>
+      {findings.map(({ name, status, reason, advice, consequences }) => (
+        <Finding tone={tones[status]} label={`${status}: ${name}`} title={sentence(reason)} advice={advice}>
           {consequences.length > 0 && (
             <ul aria-label="Consequences">
               {consequences.map((check) => (
