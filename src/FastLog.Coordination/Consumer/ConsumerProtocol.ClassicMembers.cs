@@ -98,7 +98,7 @@ public sealed partial class ConsumerProtocol
 
         if (leaving.Count > 0)
         {
-            var reason = request.Members.FirstOrDefault()?.Reason;
+            var reason = request.Members is [var first, ..] ? first.Reason : null;
             Remove(turn, group!, leaving, new(RebalanceCause.Left) { ClientReason = reason });
         }
 
