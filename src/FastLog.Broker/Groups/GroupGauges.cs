@@ -124,10 +124,19 @@ internal sealed class GroupGauges(
 
     private void ForEachLag(Action<string, string, int, long?> take)
     {
-        Measure();
+        // New commits against old ends would give too low a lag, so an older measurement is used whole.
+        var measured = Measure().Where(one => lags.KeepsForLong && !one.Value.IsShared).ToDictionary();
+        foreach (var (group, watched) in measured)
+        {
+            foreach (var (position, lag, _) in watched.Readings)
+            {
+                take(group, position.Topic, position.Index, lag);
+            }
+        }
+
         ForEachOffset((group, topic, index, offset) =>
         {
-            if (offset >= 0 && lags.Ranges.Exists(topic, index))
+            if (offset >= 0 && !measured.ContainsKey(group) && lags.Ranges.Exists(topic, index))
             {
                 take(group, topic, index, lags.Ranges.ReadingAt(new(topic, index, offset))?.Lag);
             }

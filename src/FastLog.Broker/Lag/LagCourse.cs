@@ -13,6 +13,7 @@ internal sealed class LagCourse
 
     // Kafka Connect, the slowest of the usual clients, commits once a minute.
     private const long StalledMsMin = 90_000;
+    private const long PatienceMsMax = 1_800_000;
     private const double ForecastMsMax = 3650.0 * TimeSpan.MillisecondsPerDay;
 
     private readonly List<Point> _points = [];
@@ -22,7 +23,7 @@ internal sealed class LagCourse
     private bool _wasStalled;
 
     // A group that has twice moved on after a rest just commits seldom, as Flink does with its checkpoints.
-    private long PatienceMs => 2 * Math.Min(_restsMs.Last, _restsMs.Before);
+    private long PatienceMs => Math.Min(PatienceMsMax, 2 * Math.Min(_restsMs.Last, _restsMs.Before));
 
     /// <summary>Takes the readings of all partitions, always in the same order.</summary>
     public Outlook Add(long nowMs, IReadOnlyList<LagReading> readings)
@@ -142,13 +143,16 @@ internal sealed class LagCourse
 
         _previousMs = nowMs;
         (Position Position, long Ms)? longest = null;
+        var rank = (IsRead: false, Ms: 0L);
         foreach (var (index, reading) in readings.Index())
         {
             var sinceMs = _waits[index].Position == reading.Position ? _waits[index].SinceMs ?? nowMs : nowMs;
-            _waits[index] = (reading.Position, reading.Lag > 0 ? sinceMs : null);
-            if (reading.Lag > 0 && nowMs - sinceMs > (longest?.Ms ?? Math.Max(StalledMsMin, PatienceMs)))
+            _waits[index] = (reading.Position, reading.IsWaiting ? sinceMs : null);
+            // The offsets of a topic that the group has left must not hide a member that hangs.
+            var wait = (IsRead: !reading.IsAbandoned, Ms: nowMs - sinceMs);
+            if (reading.IsWaiting && wait.Ms > Math.Max(StalledMsMin, PatienceMs) && wait.CompareTo(rank) > 0)
             {
-                longest = (reading.Position, nowMs - sinceMs);
+                (longest, rank) = ((reading.Position, wait.Ms), wait);
             }
         }
 

@@ -9,6 +9,15 @@ internal readonly record struct LagReading(Position Position, long Lag, long? Ag
     /// <summary>The offsets that were deleted before it read them.</summary>
     public long Expired { get; init; }
 
+    /// <summary>Whether the partition has no leader, so that nobody can read it.</summary>
+    public bool IsOffline { get; init; }
+
+    /// <summary>Whether no member subscribes to the topic.</summary>
+    public bool IsAbandoned { get; init; }
+
+    /// <summary>Whether records wait for the group. One offset of unknown age may be a transaction marker.</summary>
+    public bool IsWaiting => !IsOffline && Lag > (AgeMs is null ? 1 : 0);
+
     /// <summary>How long ago it last committed; 0 if unknown.</summary>
     public long CommitAgeMs { get; init; }
 

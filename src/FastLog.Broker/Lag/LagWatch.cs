@@ -35,6 +35,9 @@ internal sealed class LagWatch
 
     public PartitionRanges Ranges { get; }
 
+    /// <summary>Whether the ends of other leaders may be seconds old, and so do not fit the newest commits.</summary>
+    public bool KeepsForLong { get; private set; }
+
     private TimeSpan Now => _time.GetElapsedTime(_startedAt);
 
     /// <summary>A recent measurement. The more offsets it covers, the longer it is used.</summary>
@@ -75,17 +78,24 @@ internal sealed class LagWatch
                 watched[group.Key] = new(
                     new KnownLag(readings.Sum(one => one.Lag), readings.Count, string.Join(',', topics)),
                     course.Add(nowMs, readings),
-                    IsShared: group.First().ShareLag is not null);
+                    IsShared: group.First().ShareLag is not null,
+                    readings);
             }
         }
 
         var freshTicks = Math.Clamp(offsets.Count * FreshTimePerOffset.Ticks, FreshTimeMin.Ticks, FreshTimeMax.Ticks);
+        KeepsForLong = freshTicks > FreshTimeMin.Ticks;
         _freshUntil = Now + TimeSpan.FromTicks(freshTicks);
         return watched;
     }
 
     private LagReading? ReadingOf(GroupOffset offset) => Ranges.ReadingAt(offset.Position) is { } reading
-        ? reading with { Lag = offset.ShareLag ?? reading.Lag, CommitAgeMs = offset.CommitAgeMs }
+        ? reading with
+        {
+            Lag = offset.ShareLag ?? reading.Lag,
+            CommitAgeMs = offset.CommitAgeMs,
+            IsAbandoned = offset.IsAbandoned,
+        }
         : null;
 
     /// <summary>Lists whole groups until the list is full, and notes the partitions of all.</summary>
@@ -107,29 +117,31 @@ internal sealed class LagWatch
             {
                 foreach (var (group, offsets) in shard.Offsets.Groups)
                 {
-                    Add(group, offsets, hasRoom: listed.Count < UnreadRecords.PositionsMax);
+                    Add(group, shard.Groups.Find(group), offsets, hasRoom: listed.Count < UnreadRecords.PositionsMax);
                 }
             });
         }
 
         return listed;
 
-        void Add(string group, Coordination.GroupOffsets offsets, bool hasRoom)
+        void Add(string group, Coordination.Group? members, Coordination.GroupOffsets offsets, bool hasRoom)
         {
             foreach (var (topic, ofTopic) in offsets.Topics)
             {
+                var isAbandoned = members?.IsSubscribedTo(topic) != true;
                 foreach (var (index, committed) in ofTopic)
                 {
                     partitions.Add((topic, index));
                     if (hasRoom && committed.Offset >= 0 && Ranges.Exists(topic, index))
                     {
                         var ageMs = Math.Max(0, wallMs - committed.CommitTimestampMs);
-                        listed.Add(new(group, new(topic, index, committed.Offset), ageMs, ShareLag: null));
+                        listed.Add(new(group, new(topic, index, committed.Offset), ageMs, ShareLag: null, isAbandoned));
                     }
                 }
             }
         }
     }
 
-    private sealed record GroupOffset(string Group, Position Position, long CommitAgeMs, long? ShareLag);
+    private sealed record GroupOffset(
+        string Group, Position Position, long CommitAgeMs, long? ShareLag, bool IsAbandoned = false);
 }

@@ -42,7 +42,9 @@ internal sealed class PartitionRanges(ClusterNode node, UnreadRecords own, TimeP
         long? ageMs = unread is null ? 0 : unread.AgeMs >= 0 ? unread.AgeMs : null;
         return new(position, Math.Max(0, end - first), ageMs)
         {
-            Expired = Math.Max(0, start - position.Offset),
+            // A single offset may have been a transaction marker.
+            Expired = start - position.Offset > 1 ? start - position.Offset : 0,
+            IsOffline = node.Image.FindTopic(position.Topic)?.FindPartition(position.Index)?.Leader < 0,
             RetainedMs = unread?.RetentionMs >= 0 ? unread.RetentionMs - ageMs : null,
             RetainedBytesShare = unread?.RetainedBytesShare ?? 0,
         };

@@ -97,7 +97,9 @@ internal sealed class UnreadRecords(ClusterNode node, TimeProvider time)
     private UnreadStart Describe(Place place)
     {
         var (led, found, end) = (place.Led, Recall(place), place.Led.HighWatermark);
-        var timestampMs = found.TimestampMs ?? TimestampIn(led.Replica.Remote, found.Offset);
+        // The last offset in the store may be a transaction marker, which would make an idle group ever older.
+        var timestampMs =
+            found.TimestampMs ?? (end - found.Offset > 1 ? TimestampIn(led.Replica.Remote, found.Offset) : null);
         return new()
         {
             StartOffset = led.LogStartOffset,

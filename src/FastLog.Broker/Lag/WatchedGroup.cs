@@ -3,4 +3,4 @@ using FastLog.Broker.History;
 namespace FastLog.Broker.Lag;
 
 /// <summary>A group as it was last measured. Of a share group, a broker knows the partitions that it leads.</summary>
-internal sealed record WatchedGroup(KnownLag Known, Outlook Outlook, bool IsShared);
+internal sealed record WatchedGroup(KnownLag Known, Outlook Outlook, bool IsShared, IReadOnlyList<LagReading> Readings);

@@ -127,9 +127,7 @@ internal static class GroupApi
             _ => rows.AsEnumerable(),
         });
 
-        // A lag of unknown age may be the oldest.
-        static (long, long?) RankOf(GroupStanding? standing, long? lag) =>
-            (standing?.BehindMs ?? (lag > 0 ? long.MaxValue : 0), lag);
+        static (long?, long?) RankOf(GroupStanding? standing, long? lag) => (standing?.RankMs, lag);
     }
 
     /// <summary>Finds the groups that keep rebalancing, or that have members and are stuck or falling behind.</summary>

@@ -15,10 +15,12 @@ internal sealed class RebalanceLog
 
     private readonly List<(long AtMs, Rebalance First, int Count)> _newestFirst = [];
 
-    /// <summary>Whether the group keeps rebalancing.</summary>
+    /// <summary>Whether the group keeps rebalancing. Joins do not count: they follow departures, or the group grows.
+    /// </summary>
     public bool AreFrequent(long wallMs) => _newestFirst.Count >= FrequentCount
-        && wallMs - _newestFirst[FrequentCount - 1].AtMs < FrequentWindowMs
-        && wallMs - _newestFirst[0].AtMs < CalmMs;
+        && wallMs - _newestFirst[0].AtMs < CalmMs
+        && _newestFirst.Count(one => one.First.Cause != RebalanceCause.Joined && wallMs - one.AtMs < FrequentWindowMs)
+            >= FrequentCount;
 
     public IEnumerable<DescribeClusterResponse.DescribedRebalance> List() =>
         _newestFirst.Select(entry => new DescribeClusterResponse.DescribedRebalance

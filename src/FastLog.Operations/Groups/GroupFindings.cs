@@ -21,7 +21,7 @@ internal static class GroupFindings
 
         if (lag.Partitions.FirstOrDefault(one => one.Partition == outlook.StalledPartition) is { Lag: > 0 } stalled)
         {
-            yield return Stalled(lag.Group, stalled, GroupStanding.ShowTime(outlook.StalledMs ?? 0));
+            yield return Stalled(lag, stalled, GroupStanding.ShowTime(outlook.StalledMs ?? 0));
         }
         else if (outlook.Trend == LagTrend.FallingBehind)
         {
@@ -34,8 +34,7 @@ internal static class GroupFindings
         if (report.Standing.Expired is > 0 and var expired)
         {
             yield return (
-                Invariant($"{expired:N0} {(expired == 1 ? "record was" : "records were")} deleted before the group ")
-                    + "got there. Deleted records do not count as lag.",
+                Invariant($"Up to {expired:N0} records were deleted before the group got there. They are not lag."),
                 "Its consumers go on where auto.offset.reset says. To lose no more, raise the topic's retention.");
         }
         else if (outlook.OvertakenInMs is < TimeSpan.MillisecondsPerDay and var ms)
@@ -67,8 +66,9 @@ internal static class GroupFindings
         return ($"The group keeps rebalancing, mostly because {GroupReport.ReasonFor(usual)}.", advice);
     }
 
-    private static (string, string) Stalled(GroupDescription group, PartitionLag stalled, string time)
+    private static (string, string) Stalled(GroupLag lag, PartitionLag stalled, string time)
     {
+        var group = lag.Group;
         var rest = $"its offset in {stalled.Partition} has stayed at {stalled.Committed} for at least {time}";
         return stalled switch
         {
@@ -83,7 +83,8 @@ internal static class GroupFindings
                 "Unless its deliveries are delayed on purpose, read the logs of its members."),
             { Owner: { } owner } => (
                 $"The group is stuck: {rest}, although {GroupReport.NameOf(owner.ClientId, owner.Host)} has that "
-                    + "partition and records wait.",
+                    + $"partition. Records wait in {lag.Partitions.Count(one => one.Owner == owner && one.Lag > 0)} of "
+                    + $"that member's {Plural.Partitions(owner.Assignment.Count)}.",
                 "That client hangs, fails on a record, or does not commit. Read its log, then restart it or remove "
                     + "the member. To skip a bad record, stop the group and reset its offsets."),
             _ => (

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using FastLog.Client;
 using static System.FormattableString;
 
@@ -11,6 +12,11 @@ namespace FastLog.Operations.Groups;
 internal sealed record GroupStanding(long? BehindMs, long Expired, bool HasMembers, GroupOutlook Outlook)
 {
     private const long OutlookAgeMsMax = 15_000;
+
+    /// <summary>What lists sort by. An unknown age comes after groups that are late, and before those that keep up.
+    /// </summary>
+    [JsonIgnore]
+    public long RankMs { get; private init; }
 
     /// <summary>The trend in a word or two.</summary>
     public string Label => Outlook.Trend switch
@@ -37,12 +43,17 @@ internal sealed record GroupStanding(long? BehindMs, long Expired, bool HasMembe
     {
         // The age of some partitions alone would be too low, and look like good news.
         var committed = partitions.Where(one => one.Committed is not null).ToList();
-        var isDone = committed.Count > 0 && committed.TrueForAll(one => one.Lag == 0);
+        // A member may hang before its first commit.
+        var isDone = committed.Count > 0 && partitions.All(one => one.Lag == 0 || one is { Committed: null, End: 0 });
         return new(
             committed.TrueForAll(one => one.BehindMs is not null) ? committed.Max(one => one.BehindMs) : null,
-            committed.Sum(one => one.Unread?.Expired ?? 0),
+            // A single offset may have been a transaction marker.
+            committed.Sum(one => one.Unread?.Expired > 1 ? one.Unread.Expired : 0),
             state != "Empty",
-            new(isDone ? LagTrend.CaughtUp : LagTrend.Unknown));
+            new(isDone ? LagTrend.CaughtUp : LagTrend.Unknown))
+        {
+            RankMs = committed.Max(one => one.BehindMs ?? (long?)OutlookAgeMsMax) ?? 0,
+        };
     }
 
     public static GroupStanding Of(SurveyedGroup group) => group.Standing;
@@ -56,7 +67,7 @@ internal sealed record GroupStanding(long? BehindMs, long Expired, bool HasMembe
             null => Outlook,
             _ when Outlook.Trend == LagTrend.CaughtUp => Outlook with { KeepsRebalancing = told.KeepsRebalancing },
             { Trend: LagTrend.CaughtUp } =>
-                told with { Trend = BehindMs <= OutlookAgeMsMax ? LagTrend.KeepingUp : LagTrend.Unknown },
+                told with { Trend = BehindMs is > 0 and <= OutlookAgeMsMax ? LagTrend.KeepingUp : LagTrend.Unknown },
             _ => told,
         },
     };

@@ -68,6 +68,22 @@ public sealed class LagCourseTests
     }
 
     [Fact]
+    public void Neither_a_possible_marker_nor_an_offline_partition_is_a_stall()
+    {
+        Assert.Null(Run(300, _ => 0, one => one with { Lag = 1, AgeMs = null })[^1].Stall);
+        Assert.Null(Run(300, _ => 0, one => one with { IsOffline = true })[^1].Stall);
+    }
+
+    [Fact]
+    public void An_abandoned_topic_does_not_hide_a_member_that_hangs()
+    {
+        var left = new LagReading(new("old", 0, 5), 9, AgeMs: 900_000) { CommitAgeMs = 900_000, IsAbandoned = true };
+        var read = new LagReading(new("new", 0, 5), 9, AgeMs: 100_000) { CommitAgeMs = 100_000 };
+
+        Assert.Equal((read.Position, 100_000), _course.Add(0, [left, read]).Stall);
+    }
+
+    [Fact]
     public void Records_that_expire_are_no_progress()
     {
         var outlook = Run(60, _ => 0, one => one with { Lag = 2000 - _second, Expired = one.Lag + _second - 2000 })[^1];

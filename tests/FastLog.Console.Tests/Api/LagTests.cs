@@ -33,7 +33,7 @@ public sealed class LagTests(LagTests.Node node) : IClassFixture<LagTests.Node>
         await UntilAllSayAsync("deleted", lag: 0, hours: 0);
 
         var finding = (await node.Console.GetAsync("group?id=deleted"))["findings"]![0]!;
-        Assert.StartsWith("3 records were deleted", (string?)finding["reason"], StringComparison.Ordinal);
+        Assert.StartsWith("Up to 3 records were deleted", (string?)finding["reason"], StringComparison.Ordinal);
     }
 
     [Fact]

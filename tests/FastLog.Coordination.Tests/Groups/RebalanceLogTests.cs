@@ -52,7 +52,7 @@ public sealed class RebalanceLogTests
         var log = new RebalanceLog();
         for (var i = 1; i <= 50; i++)
         {
-            log.Note(i * gapMs, new(RebalanceCause.Joined, $"member-{i}"));
+            log.Note(i * gapMs, new(RebalanceCause.Left, $"member-{i}"));
         }
 
         Assert.Equal((areFrequent, keptCount), (log.AreFrequent(50 * gapMs), log.List().Count()));

@@ -125,9 +125,11 @@ internal static class ClusterChecks
             return check with { CausedBy = "remote-storage" };
         }
 
-        return Enum.GetValues<AilmentKind>().Select(Ailment.NameOf).Contains(ailment.Kind)
+        var explained = Enum.GetValues<AilmentKind>().Select(Ailment.NameOf).Contains(ailment.Kind)
             ? causes.Add(check, ailment.NodeId)
             : check;
+        // A disk needs its own remedy, whatever else is wrong with its node.
+        return ailment.Kind.StartsWith("disk-", StringComparison.Ordinal) ? check : explained;
     }
 
     /// <summary>Replicas that are damaged or refuse their leader. Kafka's brokers tell of none, so none is no

@@ -72,16 +72,16 @@ internal static class ClusterHealthCommand
 
         var causes = new Causes();
         checks.Add(ClusterChecks.Brokers(brokers, causes));
-        if (await AskAsync("quorum", admin.DescribeQuorumAsync(cancellationToken)).ConfigureAwait(false) is { } quorum)
+        var quorum = await AskAsync("quorum", admin.DescribeQuorumAsync(cancellationToken)).ConfigureAwait(false);
+        if (quorum is not null)
         {
-            checks.Add(ClusterChecks.Quorum(quorum, causes));
             var balancing = admin.DescribeBalancingAsync(cancellationToken);
             checks.AddRange(BalanceChecks.Of(brokers, await AskAsync("balancing", balancing).ConfigureAwait(false)));
             var listing = await AskAsync("mirror", admin.ListMirrorsAsync(cancellationToken)).ConfigureAwait(false);
             checks.AddRange(listing?.Mirrors.Select(MirrorStatus.Of).Select(MirrorChecks.Of) ?? []);
         }
 
-        // Partitions are judged last, when all is known that may explain them.
+        // Quorum and partitions are judged last, when all is known that may explain them.
         var partitions = await AskAsync("partitions", ReadPartitionsAsync()).ConfigureAwait(false);
         var partitionsIndex = checks.Count;
         List<UnmetPreference>? unmet = null;
@@ -135,6 +135,7 @@ internal static class ClusterHealthCommand
         checks.AddRange(ailments.Select(ailment => ClusterChecks.OfAilment(ailment, uploads, causes)).Distinct());
         checks.InsertRange(partitionsIndex, PreferenceChecks.Of(unmet, causes));
         checks.InsertRange(partitionsIndex, partitions is null ? [] : ClusterChecks.Partitions(partitions, causes));
+        checks.InsertRange(1, quorum is null ? [] : [ClusterChecks.Quorum(quorum, causes)]);
         checks.AddRange(ClusterChecks.Damage(damage));
         checks.AddRange(CoordinatorHealth.Check(unloaded));
         checks.AddRange(UploadFacts.Check(uploads));

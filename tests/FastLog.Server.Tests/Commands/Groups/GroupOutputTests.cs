@@ -78,6 +78,17 @@ public class GroupOutputTests
     }
 
     [Fact]
+    public void An_expired_marker_is_no_loss_and_a_partition_without_a_commit_is_not_read()
+    {
+        var done = new PartitionLag(new("orders", 0), 99, 100, Member) { Unread = new(100, Expired: 1, 0, false) };
+
+        var alone = GroupStanding.Of([done], "Stable");
+        var both = GroupStanding.Of([done, Lag.Partitions[2]], "Stable").With(new(LagTrend.CaughtUp));
+
+        Assert.Equal(("caught up", null, "no trend yet"), (alone.Label, alone.Forecast, both.Label));
+    }
+
+    [Fact]
     public void Endless_rebalances_are_blamed_on_why_members_go()
     {
         var joined = new GroupRebalance(0, RebalanceCause.Joined, 1, "m-1", "app", "/10.0.0.1", null);

@@ -124,7 +124,7 @@ const Resources = ({ broker }: { broker: BrokerCapacity }) => (
     title={`Broker ${broker.brokerId}`}
     tools={broker.seconds > 0 && <span class="muted">Last {duration(1000 * Math.round(broker.seconds))}</span>}
   >
-    <div class={`notice ${toneOf(loadOf(broker)) ?? (broker.peakBytesPerSecond ? "good" : "warn")}`}>
+    <div class={`notice ${toneOf(loadOf(broker)) ?? (broker.peakBytesPerSecond ? "good" : "")}`}>
       <div>
         <p>
           <b>{broker.summary}</b>
