@@ -1,0 +1,29 @@
+namespace FastLog.Broker.Lag;
+
+/// <summary>How far a group is behind in one partition, at one moment.</summary>
+/// <param name="Position">Its committed offset, or a share group's start offset.</param>
+/// <param name="Lag">The offsets that it has yet to read.</param>
+/// <param name="AgeMs">The age of the first of them; null if unknown.</param>
+internal readonly record struct LagReading(Position Position, long Lag, long? AgeMs)
+{
+    /// <summary>The offsets that were deleted before it read them.</summary>
+    public long Expired { get; init; }
+
+    /// <summary>Whether the partition has no leader, so that nobody can read it.</summary>
+    public bool IsOffline { get; init; }
+
+    /// <summary>Whether no member subscribes to the topic.</summary>
+    public bool IsAbandoned { get; init; }
+
+    /// <summary>Whether records wait for the group. One offset of unknown age may be a transaction marker.</summary>
+    public bool IsWaiting => !IsOffline && Lag > (AgeMs is null ? 1 : 0);
+
+    /// <summary>How long ago it last committed; 0 if unknown.</summary>
+    public long CommitAgeMs { get; init; }
+
+    /// <summary>The time until the first unread record is older than retention.ms; null for never.</summary>
+    public long? RetainedMs { get; init; }
+
+    /// <summary>The unread bytes as a share of retention.bytes.</summary>
+    public double RetainedBytesShare { get; init; }
+}
