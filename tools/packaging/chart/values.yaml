@@ -120,7 +120,7 @@ shutdown:
   # How long it may then take to hand over its partitions and sync its logs.
   stopSeconds: 120
   # Kubernetes does not renew a waiting pod's cloud token. True ends the wait once that breaks tiered storage.
-  stopWithoutIdentity: true
+  stopWithoutIdentity: false
 
 # True lets an upgrade remove brokers that hold replicas, skip a step of tls.migration, or begin while a pod is down.
 skipUpgradeChecks: false

@@ -41,7 +41,7 @@ while [ "$misses" -lt 3 ] && is_serving; do
     exit "$code"
   fi
 
-  if [ "${STOP_WITHOUT_IDENTITY:-true}" = true ] && has_lost_identity; then
+  if [ "${STOP_WITHOUT_IDENTITY:-false}" = true ] && has_lost_identity; then
     echo "Stopping although the cluster needs this node: its cloud token has expired, and tiered storage fails." >&2
     exit "$code"
   fi

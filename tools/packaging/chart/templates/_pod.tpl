@@ -80,7 +80,7 @@ containers:
       - name: CLIENT_PROTOCOL
         value: {{ include "fastlog.clientProtocol" $top }}
       - name: STOP_WITHOUT_IDENTITY
-        value: {{ ne (toString $values.shutdown.stopWithoutIdentity) "false" | quote }}
+        value: {{ eq (toString $values.shutdown.stopWithoutIdentity) "true" | quote }}
       - name: SAFE_WAIT_SECONDS
         value: {{ $values.shutdown.safeWaitSeconds | int | quote }}
       - name: FASTLOG_BOOTSTRAP_SERVER
