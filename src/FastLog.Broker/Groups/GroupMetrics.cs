@@ -28,12 +28,12 @@ internal static class GroupMetrics
             "fastlog.group.lag.total",
             figures.LagByGroup,
             null,
-            "Consumer lag: offsets from a group's first unread records to the high watermarks, by group.");
+            "Consumer lag: a group's unread offsets up to the high watermarks, by group.");
         meter.CreateObservableGauge(
             "fastlog.group.lag",
             figures.LagByPartition,
             null,
-            "Consumer lag: offsets from the first unread record to the high watermark, by group and partition.");
+            "Consumer lag: unread offsets up to the high watermark, by group and partition.");
         meter.CreateObservableGauge(
             "fastlog.group.committed.offset",
             figures.OffsetsByPartition,

@@ -10,7 +10,7 @@ using UnreadStart = FastLog.Protocol.Messages.DescribeClusterResponse.UnreadStar
 namespace FastLog.Broker.Lag;
 
 /// <summary>
-/// Defines lag for metrics, commands and the console alike: it begins at the first record that is still there to be
+/// Defines lag for metrics, commands and the console alike: it begins at the first offset that is still there to be
 /// read, which only a partition's leader can find. Results are remembered, so a group that rests needs no disk. The
 /// object store is never asked.
 /// </summary>
@@ -103,7 +103,8 @@ internal sealed class UnreadRecords(ClusterNode node, TimeProvider time)
         return new()
         {
             StartOffset = led.LogStartOffset,
-            FirstOffset = found.Offset,
+            // While a record is left, markers and gaps count wherever they are, so the lag is that of Kafka's tools.
+            FirstOffset = found.Offset >= end ? found.Offset : place.Offset,
             AgeMs = found.Offset >= end ? 0
                 : timestampMs >= 0 ? Math.Max(0, time.GetUtcNow().ToUnixTimeMilliseconds() - timestampMs.Value)
                 : -1,

@@ -62,8 +62,8 @@ public enum RebalanceCause
     NotStored,
 }
 
-/// <summary>The first record that a reader at some offset has yet to read. Lag counts from it.</summary>
-/// <param name="Offset">Its offset, or the partition's end if there is none.</param>
+/// <summary>The first record that a reader at some offset has yet to read.</summary>
+/// <param name="Offset">Where lag begins: the first unread offset in the log, or its end if no record is left.</param>
 /// <param name="Expired">How many offsets before it were deleted unread.</param>
 /// <param name="AgeMs">Its age by the leader's clock; null if unknown.</param>
 /// <param name="WaitsForTransaction">Whether an open transaction hides it from read_committed consumers.</param>

@@ -16,7 +16,7 @@ public sealed record PartitionLag(
     /// <summary>Why the end of the log is not known, or null.</summary>
     public string? Problem { get; init; }
 
-    /// <summary>The offsets from the first unread record to the end; null where one side is not known. After a
+    /// <summary>The unread offsets that the log still has; null where one side is not known. After a
     /// truncation of the log it is 0.</summary>
     public long? Lag =>
         ShareLag ?? ((Unread?.Offset ?? Committed) is { } first && End is { } end ? Math.Max(0, end - first) : null);

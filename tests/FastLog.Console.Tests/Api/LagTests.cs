@@ -37,7 +37,7 @@ public sealed class LagTests(LagTests.Node node) : IClassFixture<LagTests.Node>
     }
 
     [Fact]
-    public async Task Markers_and_aborted_records_are_no_lag()
+    public async Task Markers_and_aborted_records_alone_are_no_lag()
     {
         await CreateAsync("atomic", committed: 1);
         await using var producer = new Producer(new() { BootstrapServers = Servers, TransactionalId = "writer" });
@@ -47,7 +47,7 @@ public sealed class LagTests(LagTests.Node node) : IClassFixture<LagTests.Node>
         await producer.CommitTransactionAsync();
         await producer.BeginTransactionAsync();
         await WriteAsync(producer, "atomic", 8, 7);
-        await UntilAllSayAsync("atomic", lag: 2, hours: 8);
+        await UntilAllSayAsync("atomic", lag: 3, hours: 8);
         Assert.True((await Admin.FindUnreadAsync([(new("atomic", 0), 1)])).Single().Value.WaitsForTransaction);
 
         await producer.AbortTransactionAsync();
@@ -56,11 +56,11 @@ public sealed class LagTests(LagTests.Node node) : IClassFixture<LagTests.Node>
         await producer.BeginTransactionAsync();
         await WriteAsync(producer, "atomic", 5);
         await producer.CommitTransactionAsync();
-        await UntilAllSayAsync("atomic", lag: 2, hours: 5);
+        await UntilAllSayAsync("atomic", lag: 6, hours: 5);
     }
 
     [Fact]
-    public async Task Lag_begins_after_what_compaction_has_removed()
+    public async Task Time_behind_begins_after_what_compaction_has_removed()
     {
         await Admin.CreateTopicAsync(new NewTopic("compacted")
         {
@@ -78,7 +78,7 @@ public sealed class LagTests(LagTests.Node node) : IClassFixture<LagTests.Node>
 
         await CommitAsync("compacted", 0);
 
-        await UntilAllSayAsync("compacted", lag: 2, hours: 7);
+        await UntilAllSayAsync("compacted", lag: 4, hours: 7);
     }
 
     [Theory]
