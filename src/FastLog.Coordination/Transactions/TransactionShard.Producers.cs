@@ -33,7 +33,7 @@ public sealed partial class TransactionShard
         {
             // The producer asks again, and gets an epoch of its own once the transaction of the one before it has
             // ended.
-            Fence(turn, known, isFollowed: !IsCurrent(known.Transaction, request));
+            Fence(turn, known, turn.WallMs, isFollowed: !IsCurrent(known.Transaction, request));
             turn.Answer(reply, ShardAnswer.Failed<InitProducerIdResponse>(ErrorCode.ConcurrentTransactions));
             return true;
         }

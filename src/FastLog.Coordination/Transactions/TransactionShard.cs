@@ -119,7 +119,10 @@ public sealed partial class TransactionShard(TransactionCoordinatorOptions optio
         var known = _ids[id];
         if (known.Transaction.State == TransactionState.Ongoing)
         {
-            Fence(turn, known, isFollowed: false);
+            // The deadline runs on the steady clock, and the time of day may be short of it, if only by rounding.
+            // Nothing but its timestamps shows that a record is that of a timeout.
+            var dueMs = known.Transaction.StartMs + known.Transaction.TimeoutMs;
+            Fence(turn, known, Math.Max(turn.WallMs, dueMs), isFollowed: false);
         }
         else
         {
@@ -152,15 +155,16 @@ public sealed partial class TransactionShard(TransactionCoordinatorOptions optio
     /// </summary>
     /// <param name="turn">The turn.</param>
     /// <param name="known">The id.</param>
+    /// <param name="atMs">The time of day that the record gives for the abort.</param>
     /// <param name="isFollowed">Whether another producer wants the id; else this one may ask for a new epoch.</param>
-    private void Fence(Turn turn, TransactionalId known, bool isFollowed)
+    private void Fence(Turn turn, TransactionalId known, long atMs, bool isFollowed)
     {
         var lastEpoch = isFollowed ? (short)-1 : known.Transaction.ProducerEpoch;
         var aborted = known.Transaction with
         {
             State = TransactionState.PrepareAbort,
             ProducerEpoch = known.Transaction.NextEpoch,
-            LastUpdateMs = turn.WallMs,
+            LastUpdateMs = atMs,
             ClientVersion = 0,
         };
         Write(turn, known.Id, aborted);

@@ -189,6 +189,24 @@ public sealed class TransactionEndTests : IDisposable
         return id;
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(3_600_000)]
+    public void A_timeout_is_counted_also_when_the_time_of_day_falls_behind(int behindMs)
+    {
+        Begin();
+        _stand.Time.NowMs -= behindMs;
+
+        _stand.TimeOut();
+        _stand.Complete();
+
+        Assert.Equal((1L, 1L), (_stand.Shard.AbortsCount, _stand.Shard.TimeoutsCount));
+        Assert.Equal(_stand.Time.NowMs, _stand.State.LastUpdateMs);
+        _stand.Restart();
+        Assert.Equal((1L, 1L), (_stand.Shard.AbortsCount, _stand.Shard.TimeoutsCount));
+    }
+
     private long Begin()
     {
         var id = _stand.Init().ProducerId;
