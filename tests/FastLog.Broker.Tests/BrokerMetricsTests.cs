@@ -91,7 +91,9 @@ public sealed class BrokerMetricsTests
         Wait.Until(() => look.Now("fastlog.request.delayed{api=Fetch}") == 1);
         client.Produce("t", TestBatch.Of("news"));
         Wait.Until(() => look.Now("fastlog.request.delayed{api=Fetch}") == 0);
-        Assert.Equal(0, look.Now("fastlog.request.delayed{api=Produce}"));
+
+        // A request counts until its operation is back in the pool, which is after the response.
+        Wait.Until(() => look.Now("fastlog.request.delayed{api=Produce}") == 0);
     }
 
     [Fact]

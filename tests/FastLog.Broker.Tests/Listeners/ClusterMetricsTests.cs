@@ -50,6 +50,9 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
         Assert.All(_looks.Values, look =>
         {
             Wait.Until(() => Of(look, "cluster.brokers.fenced") == 1);
+
+            // Elections are counted after the image that has them is published.
+            Wait.Until(() => Of(look, "leader.elections") >= PartitionsCount / 3);
             Assert.Equal(PartitionsCount / 3, Of(look, "leader.elections"));
             Assert.Equal(PartitionsCount / 3, Of(look, "partitions.not.preferred"));
             Assert.Equal(0, Of(look, "leader.elections.unclean"));

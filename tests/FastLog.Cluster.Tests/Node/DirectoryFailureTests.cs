@@ -38,6 +38,8 @@ public sealed class DirectoryFailureTests : IDisposable
         Assert.Equal(ErrorCode.KafkaStorageError, test.Node.Replicas.WhyMissing("t", offline));
         Assert.Equal([test.Node.LogDirectories[0].DirectoryId], test.Image.FindBroker(1)!.LogDirectoryIds);
         Assert.False(test.Node.Failed.IsCompleted);
+        // A heartbeat can report the directory before the thread that took it offline has logged that.
+        await Wait.UntilAsync(() => _loggers.Of(LogLevel.Error).Count > 0);
         Assert.StartsWith("Log directory /b failed", Assert.Single(_loggers.Of(LogLevel.Error)), StringComparison.Ordinal);
         Assert.True(await test.Produce("t", 1 - offline));
         Assert.True(_files.Steps[call] - syncs <= 2, "the failed directory is left alone");

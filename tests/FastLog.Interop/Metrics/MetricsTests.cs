@@ -27,13 +27,25 @@ public sealed class MetricsTests
         await kcat.ProduceAsync(Topic, Numbers());
         Assert.Equal(Records, (await kcat.ConsumeAsync(Topic)).Count);
         await kcat.TryAsync("-C", "-q", "-e", "-t", Topic, "-p", "0", "-o", "999999", "-X", "auto.offset.reset=error");
-        MetricsPage after = await MetricsPage.GetAsync(address);
 
         // Batches lie in the log as they came, so the files are an account of their own.
         long stored = Directory.GetDirectories(broker.Data.Path, $"{Topic}-*")
             .SelectMany(path => new DirectoryInfo(path).EnumerateFiles("*.log"))
             .Sum(file => file.Length);
         Assert.True(stored > Records * 4);
+
+        // A request is timed, and its bytes may be counted, after its response is sent.
+        await Wait.UntilAsync(async () =>
+        {
+            MetricsPage now = await MetricsPage.GetAsync(address);
+            return Growth(ProduceCount) >= now[$"fastlog_topic_batches_total{{topic=\"{Topic}\"}}"]
+                && Growth(FetchCount) > 0
+                && Growth("fastlog_network_received_bytes_total") > stored
+                && Growth("fastlog_network_sent_bytes_total") > stored;
+
+            double Growth(string series) => now.Find(series) - before.Find(series);
+        });
+        MetricsPage after = await MetricsPage.GetAsync(address);
         Assert.Equal(stored, after[$"fastlog_topic_received_bytes_total{{topic=\"{Topic}\"}}"]);
         Assert.Equal(stored, after[$"fastlog_topic_size_bytes{{topic=\"{Topic}\"}}"]);
         Assert.Equal(Records, after[$"fastlog_topic_records_total{{topic=\"{Topic}\"}}"]);

@@ -55,6 +55,10 @@ public sealed class KafkaMetricNamesTests : IAsyncLifetime
             ("kafka_log_log_logendoffset{partition=\"0\",topic=\"t\"}", 15),
             (Traffic + "messagesin_total{topic=\"t\"}", 5),
             (Traffic + "bytesout_total{topic=\"t\"}", 0));
+
+        // A request is timed after its response is sent.
+        await Wait.UntilAsync(async () =>
+            (await ScrapeAsync())["kafka_network_requestmetrics_requests_total{request=\"Produce\"}"].Sum() > 0);
         var page = await ScrapeAsync();
         Assert.True(page[Traffic + "replicationbytesout_total"].Sum() > 0);
         Assert.True(page["kafka_network_requestmetrics_totaltimems{request=\"Produce\",quantile=\"0.99\"}"].Max() > 0);
