@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -64,8 +65,23 @@ internal static class RecordRequests
     public static FetchResponse.PartitionData Only(this FetchResponse response) =>
         Assert.Single(Assert.Single(response.Responses).Partitions);
 
-    /// <summary>Fetches one partition; what is there now.</summary>
+    /// <summary>Fetches one partition; what is there now, also if its disk is slow.</summary>
     public static FetchResponse.PartitionData FetchOne(
+        this TestClient client, string topic, long offset, short version = 12, int partition = 0)
+    {
+        var startedAt = Stopwatch.GetTimestamp();
+        var found = client.FetchWithoutWait(topic, offset, version, partition);
+
+        // The broker answers without the records once their read has taken two seconds.
+        var wasPassedOver = found.ErrorCode == ErrorCode.None && found.Records.SizeInBytes <= 0
+            && offset < found.HighWatermark && Stopwatch.GetElapsedTime(startedAt).TotalSeconds > 1;
+        return wasPassedOver
+            ? client.Send(Fetch(maxWaitMs: 20_000).From(topic, offset, partition), version).Only()
+            : found;
+    }
+
+    /// <summary>Fetches one partition once. Records that are slow to read are left out.</summary>
+    public static FetchResponse.PartitionData FetchWithoutWait(
         this TestClient client, string topic, long offset, short version = 12, int partition = 0) =>
         client.Send(Fetch().From(topic, offset, partition), version).Only();
 

@@ -147,8 +147,8 @@ public sealed class HistoryReadTests : TieredTests
 
         await Wait.UntilAsync(() =>
         {
-            Assert.Equal(ErrorCode.KafkaStorageError, Client.FetchOne("t", 0).ErrorCode);
-            return Client.FetchOne("t", 0, partition: 1).Records.Bytes.Length > 0;
+            Assert.Equal(ErrorCode.KafkaStorageError, Client.FetchWithoutWait("t", 0).ErrorCode);
+            return Client.FetchWithoutWait("t", 0, partition: 1).Records.Bytes.Length > 0;
         });
     }
 
@@ -163,12 +163,12 @@ public sealed class HistoryReadTests : TieredTests
         var failure = expected == ErrorCode.None ? new IOException("500") : new UnreadableObjectException("archived");
         Store.Fault = (_, name, _) => name == cold ? throw failure : Task.CompletedTask;
         await Wait.UntilAsync(() =>
-            Client.FetchOne("t", 0).ErrorCode == expected && Store.Asked(StoreRequest.Get).Contains(cold));
+            Client.FetchWithoutWait("t", 0).ErrorCode == expected && Store.Asked(StoreRequest.Get).Contains(cold));
 
         await Wait.UntilAsync(() =>
         {
-            Assert.Equal(expected, Client.FetchOne("t", 0).ErrorCode);
-            return Client.FetchOne("t", 0, partition: 1).Records.Bytes.Length > 0;
+            Assert.Equal(expected, Client.FetchWithoutWait("t", 0).ErrorCode);
+            return Client.FetchWithoutWait("t", 0, partition: 1).Records.Bytes.Length > 0;
         });
     }
 
@@ -282,7 +282,7 @@ public sealed class HistoryReadTests : TieredTests
         var watch = Stopwatch.StartNew();
         for (var i = 0; i < 300; i++)
         {
-            Assert.Equal(ErrorCode.None, Client.FetchOne("t", 0).ErrorCode);
+            Assert.Equal(ErrorCode.None, Client.FetchWithoutWait("t", 0).ErrorCode);
         }
 
         var askedCount = Store.Asked(StoreRequest.Get, ObjectNames.Indexes).Count;

@@ -94,7 +94,7 @@ public sealed class TieredReplicaTests : TieredTests
 
         Assert.Equal((0, 0), Client.Find(OffsetQueries.Earliest));
         Assert.Equal((5, 0), Client.Find(OffsetQueries.LatestTiered));
-        Assert.Equal(ErrorCode.None, Client.FetchOne("t", 0).ErrorCode);
+        Assert.Equal(ErrorCode.None, Client.FetchWithoutWait("t", 0).ErrorCode);
         Write(1);
         await Wait.UntilAsync(() => Store.Asked(StoreRequest.Get, ObjectNames.Indexes).Count > 0);
         await StopAsync(1).WaitAsync(Wait.Limit);
