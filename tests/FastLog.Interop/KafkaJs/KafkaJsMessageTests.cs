@@ -109,7 +109,7 @@ public sealed class KafkaJsMessageTests(KafkaJsBroker fixture) : IClassFixture<K
     private async Task<int> StoredCodecAsync(string topic)
     {
         await using WireClient client = await WireClient.OpenAsync(fixture.Broker.Port);
-        return Assert.Single(WireBatch.Codecs((await client.FetchAsync(topic, 1, 0)).Records));
+        return Assert.Single(WireBatch.Codecs((await client.FetchAsync(topic, 1, 0, waits: true)).Records));
     }
 
     private Task<JsonElement> RunAsync(string scenario) => KafkaJsProgram.RunAsync(scenario, fixture.Broker);

@@ -32,7 +32,7 @@ public sealed class KcatRoundTripTests(KcatBroker fixture) : IClassFixture<KcatB
     private async Task<IReadOnlyList<int>> StoredCodecsAsync(string topic)
     {
         await using WireClient client = await WireClient.OpenAsync(fixture.Broker.Port);
-        return WireBatch.Codecs((await client.FetchAsync(topic, 0, 0)).Records);
+        return WireBatch.Codecs((await client.FetchAsync(topic, 0, 0, waits: true)).Records);
     }
 
     private static void AssertOffsetsHaveNoGaps(IReadOnlyList<KcatRecord> received)

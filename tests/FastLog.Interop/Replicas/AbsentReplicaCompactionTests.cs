@@ -92,7 +92,7 @@ public sealed class AbsentReplicaCompactionTests
     private static async Task<bool> HasStoryAsync(ServerCluster cluster, string topic)
     {
         await using var client = await cluster.Node(1).OpenAsync();
-        var fetched = await client.FetchAsync(topic, 0, 0);
+        var fetched = await client.FetchAsync(topic, 0, 0, waits: true);
         Assert.Equal(WireErrors.None, fetched.Error);
         for (var rest = fetched.Records.AsSpan(); rest.Length >= WireBatch.HeaderBytes;)
         {
