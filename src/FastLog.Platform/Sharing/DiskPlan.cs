@@ -21,7 +21,7 @@ internal readonly record struct DiskPlan
 
     /// <summary>A round that writes once lasts for so many requests, because each round has a cost of its own.
     /// </summary>
-    private const double RoundRequests = 48;
+    private const double RoundRequests = 28;
 
     /// <summary>A record waits for its round to begin and to end, and behind pieces of background work.</summary>
     private const double RoundsPerLatency = 2.5;
