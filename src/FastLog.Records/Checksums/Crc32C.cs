@@ -91,6 +91,8 @@ public static class Crc32C
     /// worth of zero bytes to the earlier ones, which is a table lookup. Consumes whole triples of
     /// lanes from the front of <paramref name="bytes"/> and leaves the rest.
     /// </summary>
+    // The runtime would profile this loop first, which makes it many times slower on a node that has just started.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static uint StepLanes(uint state, ref ReadOnlySpan<byte> bytes)
     {
         while (bytes.Length >= 3 * LongLaneBytes)

@@ -65,6 +65,8 @@ internal static class RecordWalker
 
     /// <summary>Takes records as long as they are of the simple kind and numbered as they must be.</summary>
     /// <returns>How many bytes they were.</returns>
+    // The runtime would profile this loop first, which makes it many times slower on a node that has just started.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static int TakeSimpleRecords(ReadOnlySpan<byte> ahead, int recordsCount, ref Tally tally)
     {
         Tally local = tally;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 using FastLog.Records;
@@ -44,6 +45,8 @@ internal readonly record struct ReceiptLine(uint NameCrc, uint TopicCrc, long En
     }
 
     // The little-endian words of each whole 16 bytes, and then the remaining bytes.
+    // The runtime would profile this loop first, which makes it many times slower on a node that has just started.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static uint SumOf(ReadOnlySpan<byte> data)
     {
         var sums = Vector128<uint>.Zero;
