@@ -224,7 +224,7 @@ internal sealed class DiskDevice
         }
     }
 
-    // A piece waits only for one of its own class or for a commit, so no work waits while the disk is idle.
+    // A piece waits only for one of its own class or for a commit, including the pause that gathers its records.
     private void BeginTurns(BacklogKind kind)
     {
         var turns = _turns[(int)kind];
@@ -262,6 +262,7 @@ internal sealed class DiskDevice
         var isSaturated = hasQueued || (_hadQueued && _window.WroteOnce);
         _hadQueued = hasQueued;
         var lacksCores = _window.LacksCores = isSaturated && _cores?.WereFull() == true;
+        _window.HasUrgentBacklog = Array.Exists(_backlogs, static backlog => backlog.Urgency > 0);
         _meter.Observe(_window, isSaturated && !lacksCores);
         var load = _window.Load(scale) with
         {

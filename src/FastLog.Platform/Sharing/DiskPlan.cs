@@ -157,17 +157,15 @@ internal readonly record struct DiskPlan
         var (isTaskNear, isReaderNear) = (true, true);
         foreach (var backlog in backlogs)
         {
-            var isTask = backlog.Kind is BacklogKind.Uploads or BacklogKind.Compaction;
-            (isTask ? ref isTaskNear : ref isReaderNear) &= FitsMemory(backlog, settings);
+            var fits = backlog.SizeInBytes <= settings.PageCacheBytes;
+            isTaskNear &= fits || backlog.Kind is not (BacklogKind.Uploads or BacklogKind.Compaction);
+            isReaderNear &= fits || backlog.Kind is not (BacklogKind.Consumers or BacklogKind.Followers);
         }
 
         return isReaderNear && needs.LeastShare(beside: default, roundSeconds, isCached: true) <= CachingShareMax
             ? Readers.Late
             : isTaskNear ? Readers.BackgroundTask : Readers.Nobody;
     }
-
-    private static bool FitsMemory(in Backlog backlog, DiskSettings settings) =>
-        backlog.SizeInBytes <= settings.PageCacheBytes;
 
     /// <summary>What a load needs of a limit, in each of the ways that it can be written.</summary>
     private readonly record struct Needs(DiskLimit Limit, DiskLoad Load, PlannerScale Scale)

@@ -33,6 +33,8 @@ internal struct DiskWindow
     /// <inheritdoc cref="DiskLoad.LacksCores"/>
     public bool LacksCores;
 
+    public bool HasUrgentBacklog;
+
     private DiskCost _cost;
     private DiskCost _fixed;
     private long _recordBytes;

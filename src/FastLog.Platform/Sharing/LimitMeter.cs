@@ -71,7 +71,8 @@ internal sealed class LimitMeter(PlannerScale scale)
             SetBytes(least.Bytes);
         }
 
-        _onceSeconds += window.WroteOnce ? window.Seconds : 0;
+        // An urgent backlog cannot spare the time for a measurement, and shows by itself what more the device has.
+        _onceSeconds += window.WroteOnce && !window.HasUrgentBacklog ? window.Seconds : 0;
         _queuedCount = isSaturated && rates.Bytes >= BytesPerSecondMin ? Math.Min(_queuedCount + 1, WindowsCount) : 0;
         if (++_unjudgedCount >= WindowsCount && _queuedCount is 0 or WindowsCount)
         {
@@ -106,6 +107,7 @@ internal sealed class LimitMeter(PlannerScale scale)
         {
             // Fewer requests have ended the queue, but the bytes have not come back, so the device has lost them.
             SetBytes(Math.Min(bytes, most.Bytes));
+            _onceSeconds = 0;
         }
         else if (_queuedCount == 0)
         {
@@ -115,7 +117,8 @@ internal sealed class LimitMeter(PlannerScale scale)
         else if (last.WroteOnce && bytes > 0)
         {
             // The requests get the blame first. If the bytes stay short, that repeats until the journal takes all.
-            _requestsCeiling = Math.Min(most.Requests, requests);
+            // A window within one long step has planned no requests, and so says nothing about them.
+            _requestsCeiling = most.Requests > 0 ? Math.Min(most.Requests, requests) : requests;
             SetRequests(_requestsCeiling * share);
         }
         else if (!last.WroteOnce && (isSteady || isFilled) && !MeetsSetRequests(most))

@@ -32,6 +32,7 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, CommitJournal?
     private int _journalStepsCount;
     private CommitStep? _segmentStep;
     private double? _pauseEndMs;
+    private bool _hasStopped;
     private DiskPlan _plan = device.Plan;
 
     /// <summary>A long round has one segment step. A second one for write-out would hold up the next round.</summary>
@@ -151,6 +152,14 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, CommitJournal?
             _pace.End(device.Now);
         }
 
+        Measure();
+    }
+
+    /// <summary>No further step begins, and one that has failed never ends. Background work must not wait for them.
+    /// </summary>
+    public void Stop()
+    {
+        _hasStopped = true;
         Measure();
     }
 
@@ -296,6 +305,6 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, CommitJournal?
     private void Measure()
     {
         var isWaiting = HasCommits && !_pace.HasSpareTime && !(options.FlushBackoffMs > 0 && _pauseEndMs is not null);
-        device.Advance(isBusy: isWaiting || _journalStepsCount > 0 || _segmentStep is not null);
+        device.Advance(isBusy: !_hasStopped && (isWaiting || _journalStepsCount > 0 || _segmentStep is not null));
     }
 }

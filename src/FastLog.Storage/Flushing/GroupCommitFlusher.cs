@@ -193,7 +193,11 @@ internal sealed class GroupCommitFlusher
         }
     }
 
-    private void Halt() => Signal(() => _isStopping = true);
+    private void Halt() => Signal(() =>
+    {
+        _isStopping = true;
+        _schedule.Stop();
+    });
 
     private T Locked<T>(Func<T> read)
     {

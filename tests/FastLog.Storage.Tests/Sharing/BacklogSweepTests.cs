@@ -23,6 +23,7 @@ public sealed class BacklogSweepTests
     [InlineData(nameof(BacklogKind.Replicas))]
     [InlineData(nameof(BacklogKind.Uploads))]
     [InlineData(nameof(BacklogKind.Compaction))]
+    [InlineData(nameof(BacklogKind.Followers))]
     [InlineData(nameof(BacklogKind.Consumers))]
     public void A_backlog_shrinks_wherever_it_fits_beside_one_copy_of_the_load(string kindName)
     {

@@ -1,4 +1,5 @@
 using FastLog.Platform.Sharing;
+using FastLog.Storage.Flushing;
 
 namespace FastLog.Storage.Tests.Sharing;
 
@@ -53,15 +54,7 @@ public sealed class DiskTurnTests
     [Fact]
     public void Writing_once_that_loses_bytes_is_noticed_although_every_other_window_is_calm()
     {
-        var load = new DiskLoad { SmallBytes = 60e6, SmallCommits = 3_750 };
-        var plan = DiskPlan.Of(_device.Limit, load, [], DiskSettings.Default, before: default);
-        var round = new RoundSplit(plan, PlannerScale.Real);
-        for (var i = 0; i < 100; i++)
-        {
-            round.Add(16_000, mayUseJournal: true, isCached: false);
-        }
-
-        Assert.True(round.TryMove(16_000, isCached: false));
+        var round = RoundThatWritesOnce();
         _device.NoteStep(_device.Now, isJournal: true);
         _device.NoteStep(_device.Now, isJournal: true);
 
@@ -76,6 +69,53 @@ public sealed class DiskTurnTests
         }
 
         Assert.InRange(_device.Limit.Requests, 1, 2_000);
+    }
+
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 100e6)]
+    public void A_measured_limit_expires_unless_a_backlog_is_urgent(bool isUrgent, double bytes)
+    {
+        var meter = new LimitMeter(PlannerScale.Real);
+        meter.Assume(_device.Limit, configured: default);
+        var window = new DiskWindow { Seconds = 601, HasUrgentBacklog = isUrgent };
+        window.Add(RoundThatWritesOnce());
+
+        meter.Observe(window, isSaturated: false);
+
+        Assert.Equal(bytes, meter.Current.Bytes);
+    }
+
+    [Fact]
+    public void A_window_within_one_long_step_does_not_take_all_requests_away()
+    {
+        var meter = new LimitMeter(PlannerScale.Real);
+        meter.Assume(_device.Limit, configured: default);
+        var withRound = new DiskWindow { Seconds = 1, MovedBytes = 70_000_000 };
+        withRound.Add(RoundThatWritesOnce());
+
+        meter.Observe(withRound, isSaturated: true);
+        meter.Observe(new DiskWindow { Seconds = 1, MovedBytes = 80_000_000 }, isSaturated: true);
+        meter.Observe(withRound, isSaturated: true);
+
+        Assert.Equal(0.8 * 3_000, meter.Limit.Requests, tolerance: 1);
+    }
+
+    [Fact]
+    public async Task No_piece_waits_for_a_flusher_that_has_stopped_within_a_step()
+    {
+        var schedule = new CommitSchedule(LogStand.Options, journal: null, _device);
+        _device.CountBackground(100_000_000);
+        _clock.Advance(TimeSpan.FromSeconds(0.2));
+        schedule.Add(new CatchUp([], onDone: () => { }));
+        Assert.True(schedule.TryBegin(new CommitStep(), Work.CatchUps));
+        (await Ask(BacklogKind.Scrubbing)).Dispose();
+        var second = Ask(BacklogKind.Scrubbing);
+        Assert.False(second.IsCompleted);
+
+        schedule.Stop();
+
+        Assert.True(second.IsCompleted);
     }
 
     [Fact]
@@ -119,9 +159,12 @@ public sealed class DiskTurnTests
             BackgroundBytes = 40e6,
         };
         Backlog late = new(BacklogKind.Consumers) { SizeInBytes = (long)backlogBytes, BusyShare = 1 };
+        Backlog unread = new(BacklogKind.Retention) { SizeInBytes = 100_000_000_000 };
         var settings = DiskSettings.Default with { PageCacheBytes = 10_000_000_000 };
 
-        Assert.Equal(cachedFrom, $"{DiskPlan.Of(new(125e6, 3_000), load, [late], settings, default).CachedFrom}");
+        var plan = DiskPlan.Of(new(125e6, 3_000), load, [late, unread], settings, default);
+
+        Assert.Equal(cachedFrom, $"{plan.CachedFrom}");
     }
 
     [Fact]
@@ -223,6 +266,20 @@ public sealed class DiskTurnTests
         }
 
         return trend.Current;
+    }
+
+    private RoundSplit RoundThatWritesOnce()
+    {
+        var load = new DiskLoad { SmallBytes = 60e6, SmallCommits = 3_750 };
+        var plan = DiskPlan.Of(_device.Limit, load, [], DiskSettings.Default, before: default);
+        var round = new RoundSplit(plan, PlannerScale.Real);
+        for (var i = 0; i < 100; i++)
+        {
+            round.Add(16_000, mayUseJournal: true, isCached: false);
+        }
+
+        Assert.True(round.TryMove(16_000, isCached: false));
+        return round;
     }
 
     private Task<DiskTurn> Ask(BacklogKind kind, int? sizeInBytes = null) =>
