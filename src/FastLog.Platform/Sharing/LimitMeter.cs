@@ -34,6 +34,9 @@ internal sealed class LimitMeter(PlannerScale scale)
     private double _onceSeconds;
     private double _requestsCeiling = double.PositiveInfinity;
 
+    /// <summary>The bytes that the device moved when the requests last got the blame.</summary>
+    private double _blamedAtBytes = double.PositiveInfinity;
+
     /// <summary>The requests before the last conclusion, which tell whether that raised or lowered them.</summary>
     private double _requestsBefore;
 
@@ -52,7 +55,7 @@ internal sealed class LimitMeter(PlannerScale scale)
     /// <param name="configured">What the settings say of that; 0 for a key that is not set.</param>
     public void Assume(DiskLimit limit, DiskLimit configured)
     {
-        (Limit, _configured) = (limit.WithGuess(), configured);
+        (Limit, _configured, _blamedAtBytes) = (limit.WithGuess(), configured, double.PositiveInfinity);
         _requestsCeiling = configured.Requests > 0 ? configured.Requests : double.PositiveInfinity;
         (_requestsBefore, _queuedCount, _unjudgedCount, _onceSeconds) = (Limit.Requests, 0, 0, 0);
     }
@@ -65,7 +68,6 @@ internal sealed class LimitMeter(PlannerScale scale)
         var (least, median) = InOrder(_recent[0], _recent[1]);
         (median, var most) = InOrder(median, _recent[2]);
         (least, median) = InOrder(least, median);
-        BestBytes = Math.Max(BestBytes, least.Bytes);
         if (Limit.Bytes > 0 && least.Bytes > Limit.Bytes)
         {
             SetBytes(least.Bytes);
@@ -80,6 +82,8 @@ internal sealed class LimitMeter(PlannerScale scale)
             Judge(window, least, median, most);
             (_requestsBefore, _unjudgedCount) = (requests, 0);
         }
+
+        BestBytes = Math.Max(BestBytes, least.Bytes);
     }
 
     private static (DiskLimit Slower, DiskLimit Faster) InOrder(DiskLimit one, DiskLimit other) =>
@@ -119,6 +123,7 @@ internal sealed class LimitMeter(PlannerScale scale)
             // The requests get the blame first. If the bytes stay short, that repeats until the journal takes all.
             // A window within one long step has planned no requests, and so says nothing about them.
             _requestsCeiling = most.Requests > 0 ? Math.Min(most.Requests, requests) : requests;
+            _blamedAtBytes = share * bytes;
             SetRequests(_requestsCeiling * share);
         }
         else if (!last.WroteOnce && (isSteady || isFilled) && !MeetsSetRequests(most))
@@ -141,10 +146,13 @@ internal sealed class LimitMeter(PlannerScale scale)
         if (Limit.Bytes > 0 && Math.Abs(bytes - Limit.Bytes) > Tolerance * Limit.Bytes)
         {
             // On what seems another device, the requests are found from below. Too many would hide its bytes.
-            var isOtherDevice = bytes > QuickGrowth * Limit.Bytes;
+            // A return to an earlier rate may be the end of a dip, so it takes a larger jump.
+            var isOtherDevice = bytes > QuickGrowth * Math.Clamp(BestBytes, Limit.Bytes, QuickGrowth * Limit.Bytes);
 
-            // Bytes that were too high may have got the requests blamed. A few more bytes do not clear them.
-            _requestsCeiling = isOtherDevice || bytes < Limit.Bytes ? double.PositiveInfinity : _requestsCeiling;
+            // Bytes that were too high may have got the requests blamed. They are cleared only if fewer of them move
+            // no more bytes, or a disk whose rate swings would try them again after each dip.
+            var isCleared = bytes < Limit.Bytes && (1 - Tolerance) * bytes < _blamedAtBytes;
+            _requestsCeiling = isOtherDevice || isCleared ? double.PositiveInfinity : _requestsCeiling;
             Limit = isOtherDevice ? guess : Limit;
         }
 

@@ -102,6 +102,36 @@ public sealed class DiskTurnTests
     }
 
     [Fact]
+    public void A_dip_of_the_rate_does_not_bring_back_requests_that_have_cost_bytes()
+    {
+        var meter = new LimitMeter(PlannerScale.Real);
+        meter.Assume(_device.Limit, configured: default);
+        var journaled = new RoundSplit(
+            DiskPlan.Of(_device.Limit, new() { BackgroundBytes = 100e6 }, [], DiskSettings.Default, default),
+            PlannerScale.Real);
+        journaled.Add(16_000, mayUseJournal: true, isCached: false);
+        Assert.False(journaled.TryMove(16_000, isCached: false));
+
+        Saturate(journaled, megabytes: 100, windowsCount: 3);
+        Saturate(RoundThatWritesOnce(), megabytes: 50, windowsCount: 3);
+        Saturate(journaled, megabytes: 75, windowsCount: 30);
+        Saturate(journaled, megabytes: 100, windowsCount: 30);
+
+        Assert.Equal(100e6, meter.Limit.Bytes);
+        Assert.InRange(meter.Limit.Requests, 1, 1_000);
+
+        void Saturate(RoundSplit round, int megabytes, int windowsCount)
+        {
+            var window = new DiskWindow { Seconds = 1, MovedBytes = megabytes * 1_000_000 };
+            window.Add(round);
+            for (var i = 0; i < windowsCount; i++)
+            {
+                meter.Observe(window, isSaturated: true);
+            }
+        }
+    }
+
+    [Fact]
     public async Task No_piece_waits_for_a_flusher_that_has_stopped_within_a_step()
     {
         var schedule = new CommitSchedule(LogStand.Options, journal: null, _device);
