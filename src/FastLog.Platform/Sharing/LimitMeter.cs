@@ -128,9 +128,12 @@ internal sealed class LimitMeter(PlannerScale scale)
         }
         else if (!last.WroteOnce && (isSteady || isFilled) && !MeetsSetRequests(most))
         {
+            // A steep fall may be a passing dip, and writing once may never show that it is over. So it expires soon.
+            var isDoubted = !isFilled && _configured.Bytes == 0 && QuickGrowth * median.Bytes < Limit.Bytes;
+            _onceSeconds = isDoubted ? ExpirySeconds - last.Seconds : 0;
+
             // Background work soon shows that a limit is too low, but nothing shows that one is a little too high.
             SetBytes(isFilled ? Math.Max(least.Bytes, median.Bytes / QuickGrowth) : median.Bytes);
-            _onceSeconds = 0;
         }
     }
 

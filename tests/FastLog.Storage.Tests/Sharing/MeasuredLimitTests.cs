@@ -104,6 +104,26 @@ public sealed class MeasuredLimitTests
     }
 
     [Fact]
+    public void A_passing_dip_does_not_leave_a_disk_with_dear_syncs_writing_once()
+    {
+        var directory = On(new(350, 30_000) { SegmentSlowdown = 2 });
+        directory.Run(seconds: 10);
+        directory.Device.Assume(new(350e6, 2_600));
+        directory.Volume.BytesPerSecond = 170e6;
+        for (var i = 0; i < 50 && directory.Device.Limit.Bytes > 190e6; i++)
+        {
+            directory.Run(seconds: 0.2);
+        }
+
+        Assert.InRange(directory.Device.Limit.Bytes, 160e6, 190e6);
+
+        directory.Volume.BytesPerSecond = 350e6;
+        directory.Run(seconds: 5);
+
+        Assert.InRange(directory.Run(seconds: 30).Megabytes, 165, 180);
+    }
+
+    [Fact]
     public void The_plan_follows_a_volume_that_bursts_and_is_then_throttled()
     {
         var directory = On(new(250, 30_000));
