@@ -144,6 +144,22 @@ public sealed class ReportTests
     }
 
     [Fact]
+    public void The_summary_and_the_tables_of_a_search_show_one_rate_beside_the_record_size()
+    {
+        var result = Run(24_000) with { Search = Searched(25_000).Search };
+        var columns = ResultColumns.All.ToDictionary(column => column.Head, column => column.Show(result));
+        string[] expected = ["25,000", "100 bytes", "2.5"];
+
+        Assert.Contains("sustained 25,000 records a second (each 100 bytes, 2.5 MB/s)", Finding.Of(new("a", result)));
+        Assert.Equal(expected, new[] { columns["records/s"], columns["size of each"], columns["MB/s"] });
+        Assert.Equal(expected, ReportRows.Figures([new("a", result)]).Take(3).Select(row => row.Cells[0]));
+    }
+
+    [Fact]
+    public void A_record_size_that_was_not_chosen_is_called_an_average() =>
+        Assert.Contains("(each 100 bytes on average, ", Finding.Of(new("a", Run() with { Conditions = null })));
+
+    [Fact]
     public void Fixed_rates_on_one_cluster_form_one_line() =>
         Assert.Contains(">a, b<", RunCharts.LatencyAgainstRate(Pair(Run().Paced(1_000), Run(2_000).Paced(2_000))));
 

@@ -97,6 +97,7 @@ internal sealed class LoadOptions(
         Topic = parsed.GetValue(_topic)!,
         PartitionsCount = _partitions is null ? 0 : parsed.GetValue(_partitions),
         FlushMessages = _flushMessages is null ? null : parsed.GetValue(_flushMessages),
+        HasDefaultSync = _flushMessages is not null && parsed.GetValue(_flushMessages) is null,
         ReplicasCount = (_replicas is null ? null : parsed.GetValue(_replicas)) ?? -1,
         TopicConfigs = ((_topicConfigs is null ? null : parsed.GetValue(_topicConfigs)) ?? [])
             .Select(pair => pair.Split('=', 2))

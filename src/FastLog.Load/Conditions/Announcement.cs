@@ -18,7 +18,7 @@ internal static class Announcement
     /// <summary>Announces the load, and returns its conditions with this machine added.</summary>
     public static RunConditions Make(LoadTarget target, RunConditions conditions, LoadExtent extent)
     {
-        target.Notes?.WriteLine(Text(conditions, extent, target.StartAt));
+        target.Notes?.WriteLine(Text(conditions, extent, target.StartAt) + SyncNote(target, conditions.Cluster));
         return conditions with { Generators = [GeneratorMachine.OfThisProcess()] };
     }
 
@@ -40,7 +40,14 @@ internal static class Announcement
     public static string Summary(RunConditions conditions) => string.Concat(
         from line in ConditionLines.Of(conditions)
         where line.Name is "cluster" or "topic" or "partitions" or "replicas" or "syncs to disk" or "acks"
+            or "record size"
         select $"  {line.Name}: {line.Text}\n");
+
+    /// <summary>Warns before a run that the other side of a comparison may not sync as this one does.</summary>
+    public static string SyncNote(LoadTarget target, ClusterConditions? cluster) =>
+        target.HasDefaultSync && !target.TopicConfigs.ContainsKey(LoadTopic.FlushMessages)
+            ? RunAdvice.OnSync(cluster?.IsSynced)
+            : "";
 
     private static string Length(long count, TimeSpan? duration, double? rate) => (count, duration) switch
     {

@@ -46,6 +46,9 @@ public sealed record LoadTarget
     /// <summary>Where the load says what it is about to do; null to say nothing.</summary>
     internal TextWriter? Notes { get; init; }
 
+    /// <summary>Whether the user could have chosen when the topic syncs, and left that to the cluster.</summary>
+    internal bool HasDefaultSync { get; init; }
+
     /// <summary>When the clock is to start; null for right after the warm-up.</summary>
     internal DateTimeOffset? StartAt { get; init; }
 

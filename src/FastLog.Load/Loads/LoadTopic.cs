@@ -1,5 +1,6 @@
 using System.Globalization;
 using FastLog.Client;
+using FastLog.Load.Conditions;
 using FastLog.Protocol;
 
 namespace FastLog.Load.Loads;
@@ -35,9 +36,7 @@ public static class LoadTopic
 
         return target.FlushMessages is not { } asked || told is null || told == Text(asked)
             ? told
-            : throw new LoadFailedException(
-                $"topic {target.Topic} has {FlushMessages}={told}, not {asked}: use another topic, or omit "
-                + "--flush-messages");
+            : throw Unlike(target, $"{FlushMessages}={told}", asked, "omit --flush-messages");
     }
 
     private static async Task CreateAsync(AdminClient admin, LoadTarget target, CancellationToken cancellationToken)
@@ -61,22 +60,21 @@ public static class LoadTopic
         }
         catch (KafkaException e) when (e.ErrorCode == ErrorCode.TopicAlreadyExists && target.NeedsNewTopics)
         {
-            throw new LoadFailedException($"topic {target.Topic} exists: delete it, or name another with --topic", e);
+            throw new LoadFailedException($"topic {target.Topic} exists: {AdviceOn(target)}", e);
         }
         catch (KafkaException e) when (e.ErrorCode == ErrorCode.TopicAlreadyExists)
         {
             TopicMetadata known = await DescribeNewAsync(admin, target.Topic, cancellationToken).ConfigureAwait(false);
             if (known.Partitions.Count != target.PartitionsCount)
             {
-                throw new LoadFailedException(
-                    $"topic {target.Topic} has {Plural.Partitions(known.Partitions.Count)}, "
-                        + $"not {target.PartitionsCount}",
-                    e);
+                var count = known.Partitions.Count;
+                throw Unlike(target, Plural.Partitions(count), target.PartitionsCount, $"give --partitions {count}");
             }
 
             if (target.ReplicasCount > 0 && known.Partitions[0].Replicas.Count != target.ReplicasCount)
             {
-                throw Unlike($"a replication factor of {known.Partitions[0].Replicas.Count}", target.ReplicasCount);
+                var has = $"a replication factor of {known.Partitions[0].Replicas.Count}";
+                throw Unlike(target, has, target.ReplicasCount, "omit --replication-factor");
             }
 
             var found = await ConfigsAsync(admin, target.Topic, cancellationToken).ConfigureAwait(false);
@@ -84,14 +82,17 @@ public static class LoadTopic
             {
                 if (found.Count > 0 && found.GetValueOrDefault(key) != value)
                 {
-                    throw Unlike($"{key}={found.GetValueOrDefault(key)}", value);
+                    throw Unlike(target, $"{key}={found.GetValueOrDefault(key)}", value, "omit that --topic-config");
                 }
             }
         }
-
-        LoadFailedException Unlike(string has, object asked) =>
-            new($"topic {target.Topic} has {has}, not {asked}: name another with --topic, or omit the option");
     }
+
+    private static LoadFailedException Unlike(LoadTarget target, string has, object asked, string wayToKeep) =>
+        new($"topic {target.Topic} has {has}, not {asked}: {wayToKeep}, {AdviceOn(target)}");
+
+    private static string AdviceOn(LoadTarget target) =>
+        RunAdvice.OnExistingTopic(target.Topic, target.BootstrapServers);
 
     // In a cluster the controller knows of a new topic before the broker that is asked does.
     private static async Task<TopicMetadata> DescribeNewAsync(

@@ -80,11 +80,16 @@ internal static class Finding
             : $"them were {result.ProducedVerb}";
         var waitMs = Stalls.LongestWaitMs(result);
         var hasStalled = waitMs >= Math.Max(StallMsMin, WeaknessRatioMin * P99Ms(run));
-        return $"{run.Name} {verb} {RateOf(result):N0} {UnitOf(result)} a second"
-            + (result.BytesCount > 0 ? $" ({result.MegabytesPerSecond:N1} MB/s)" : "")
+        return $"{run.Name} {verb} {Throughput(result)}"
             + (result.MainLatency is { } latency ? $", and 99 % of {arrived} within {Ms(latency.P99Ms)}." : ".")
             + (hasStalled ? $" It stalled for {Ms(waitMs)}." : "");
     }
+
+    /// <summary>The rate with the size of a record, without which it says little.</summary>
+    public static string Throughput(LoadResult result) =>
+        $"{RateOf(result):N0} {UnitOf(result)} a second" + (result is { BytesCount: > 0, ShownRecordSize: { } size }
+            ? $" (each {size}, {result.ShownMegabytesPerSecond:N1} MB/s)"
+            : "");
 
     public static double RateOf(LoadResult result) =>
         result.Search is { } search ? search.SustainedRecordsPerSecond ?? 0 : result.RecordsPerSecond;

@@ -80,8 +80,9 @@ internal static class ReportRows
         var mark = result.Search is { SustainedRecordsPerSecond: null } ? " (not sustained)" : "";
         (string Name, string? Text)[] figures =
         [
-            ($"{Finding.UnitOf(result)} a second", $"{result.RecordsPerSecond:N0}{mark}"),
-            ("MB a second", result.BytesCount > 0 ? $"{result.MegabytesPerSecond:N1}{mark}" : null),
+            ($"{Finding.UnitOf(result)} a second", $"{result.ShownRecordsPerSecond:N0}{mark}"),
+            ("size of each", result.ShownRecordSize),
+            ("MB a second", result.BytesCount > 0 ? $"{result.ShownMegabytesPerSecond:N1}{mark}" : null),
             .. Percentiles("end-to-end", result.EndToEndLatency),
             .. Percentiles(result.IsAcknowledged ? "acknowledgement" : "send", result.AcknowledgementLatency),
             .. Percentiles("commit", result.Transactions?.CommitLatency),

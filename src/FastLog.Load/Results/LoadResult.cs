@@ -135,6 +135,21 @@ public sealed record LoadResult
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool HasBacklog { get; init; }
 
+    /// <summary>The rate that sentences and tables show. Of a search it is the confirmed one: the measured rate is a
+    /// little lower, because its time includes the wait for the last record.</summary>
+    internal double ShownRecordsPerSecond => Search?.SustainedRecordsPerSecond ?? RecordsPerSecond;
+
+    /// <summary>The megabytes at <see cref="ShownRecordsPerSecond"/>.</summary>
+    internal double ShownMegabytesPerSecond => ShownRecordsPerSecond * (PerUnit(BytesCount / 1e6, RecordsCount) ?? 0);
+
+    /// <summary>The size that stands beside a rate; null for a load that moves no records.</summary>
+    internal string? ShownRecordSize => Conditions?.Producers switch
+    {
+        { RecordBytesMax: > 0 } sent when sent.RecordBytesMin == sent.RecordBytesMax =>
+            Wording.Bytes(sent.RecordBytesMax),
+        _ => RecordSizeBytes > 0 ? $"{Wording.Bytes(RecordSizeBytes)} on average" : null,
+    };
+
     /// <summary>False with acks=0, where a record counts as soon as it is sent.</summary>
     internal bool IsAcknowledged => Conditions?.Producers?.Acks != "0";
 

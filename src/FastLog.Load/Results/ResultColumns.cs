@@ -15,11 +15,12 @@ public static class ResultColumns
         ("scenario", result => result.Scenario.Length > 0 ? result.Scenario : result.Kind.ToString()),
         ("records", result => Moved(result, IsOfRecords(result))),
         ("records/s", result => MovedPerSecond(result, IsOfRecords(result))),
+        ("size of each", result => result.ShownRecordSize ?? Nothing),
         ("commits", result => Moved(result, result.Commits is not null)),
         ("commits/s", result => MovedPerSecond(result, result.Commits is not null)),
         ("heartbeats", result => Moved(result, result.Groups is not null)),
         ("heartbeats/s", result => MovedPerSecond(result, result.Groups is not null)),
-        ("MB/s", result => IsOfRecords(result) ? Number(result.MegabytesPerSecond, "N1") : Nothing),
+        ("MB/s", result => IsOfRecords(result) ? Number(result.ShownMegabytesPerSecond, "N1") : Nothing),
         ("requests/s", result => Number(result.RequestsCount / result.Measured.Seconds, "N0")),
         ("groups / connections", result =>
             Of(result.Commits, commits => $"{commits.GroupsCount:N0} / {commits.ConnectionsCount:N0}")),
@@ -39,6 +40,7 @@ public static class ResultColumns
         ("broker MB before / with them", result => Grown(result, result.Transactions?.ResidentBytesBefore)),
         ("batches/s", result => IsOfRecords(result) ? Number(result.Produced?.BatchesPerSecond, "N0") : Nothing),
         ("produced + consumed records/s", result => result is { Produced: { } produced, Consumed: { } consumed }
+            && result.Search?.SustainedRecordsPerSecond is null
             ? $"{Number(produced.RecordsPerSecond, "N0")} + {Number(consumed.RecordsPerSecond, "N0")}"
             : Nothing),
         ("ack p50 / p99 / max ms", result => Percentiles(result.IsAcknowledged ? result.AcknowledgementLatency : null)),
@@ -75,7 +77,7 @@ public static class ResultColumns
         isShown ? Number(result.RecordsCount, "N0") + (result.IsInterrupted ? " (interrupted)" : "") : Nothing;
 
     private static string MovedPerSecond(LoadResult result, bool isShown) =>
-        isShown ? Number(result.RecordsPerSecond, "N0") : Nothing;
+        isShown ? Number(result.ShownRecordsPerSecond, "N0") : Nothing;
 
     private static string Percentiles(LatencySummary? latency) =>
         Of(latency, known => $"{known.P50Ms:N2} / {known.P99Ms:N2} / {known.MaxMs:N2}");

@@ -40,7 +40,8 @@ internal sealed class SustainLoad(
         + $"and confirms one for {Time(settings.ConfirmationTime)}.\n"
         + $"That takes up to about {Time(settings.TimeMax)}. "
         + $"The topic is {(settings.OwnsTopic ? "deleted" : "kept")} afterwards.\n"
-        + Announcement.Summary(RunConditions.Of(EndToEndLoad.Work, produce) with { Cluster = cluster }));
+        + Announcement.Summary(RunConditions.Of(EndToEndLoad.Work, produce) with { Cluster = cluster })
+        + Announcement.SyncNote(target, cluster));
 
     private async Task<LoadResult> SearchAsync(CancellationToken cancellationToken)
     {

@@ -36,6 +36,21 @@ public sealed class BenchCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_run_warns_of_the_default_sync_and_a_second_one_says_what_to_do_about_the_topic()
+    {
+        await using var broker = await LoadedBroker.StartAsync();
+        var servers = broker.Target(0).BootstrapServers;
+        var produce = $"produce --records 10 -b {servers}";
+
+        await RunAsync($"{produce} --flush-messages 1");
+        Assert.DoesNotContain("fair comparison", _said.ToString());
+        await RunAsync(produce);
+        Assert.Contains("Kafka by default does not.\nFor a fair comparison", _said.ToString());
+        await FailAsync($"{produce} --partitions 2", "not 2: give --partitions 1, name another with --topic");
+        await FailAsync($"{produce} --flush-messages 5", $"run 'fastlog topic delete load -b {servers}'");
+    }
+
+    [Fact]
     public async Task Consume_stops_at_the_end_of_the_topic()
     {
         await using var broker = await LoadedBroker.StartAsync();
