@@ -27,11 +27,11 @@ public static class LoadCommands
         SinkCommand.Create(),
     ];
 
-    /// <summary><c>bench</c>, a command that holds them.</summary>
+    /// <summary><c>bench</c>, a command that holds them, and one that needs the nodes of <c>fastlog</c>.</summary>
     public static Command Bench()
     {
         Command bench = new("bench", "Benchmark a broker: throughput, latency and resource use.");
-        foreach (Command load in All())
+        foreach (Command load in All().Prepend(LocalCommand.Create()))
         {
             bench.Subcommands.Add(load);
         }

@@ -90,10 +90,10 @@ internal sealed class LoadOptions(
     public bool HasRecordsCount(ParseResult parsed) => parsed.GetValue(_records) is not null;
 
     /// <summary>Where the load runs.</summary>
-    public LoadTarget TargetOf(ParseResult parsed) => new()
+    public LoadTarget TargetOf(ParseResult parsed, ClientSecurity? security = null) => new()
     {
         BootstrapServers = parsed.GetValue(_bootstrapServer)!,
-        Security = ClientSecurity.OfCommand(parsed.GetValue(_commandConfig)),
+        Security = security ?? ClientSecurity.OfCommand(parsed.GetValue(_commandConfig)),
         Topic = parsed.GetValue(_topic)!,
         PartitionsCount = _partitions is null ? 0 : parsed.GetValue(_partitions),
         FlushMessages = _flushMessages is null ? null : parsed.GetValue(_flushMessages),

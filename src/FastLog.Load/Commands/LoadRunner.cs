@@ -85,7 +85,8 @@ internal static class LoadRunner
 
     private static LoadResult Completed(LoadResult result, ParseResult parsed) => result with
     {
-        GeneratorLimit = result.GeneratorLimit ?? GeneratorLimit.Of(result),
+        // A local run shares its machine on purpose, and names its limit itself.
+        GeneratorLimit = result.Local is null ? result.GeneratorLimit ?? GeneratorLimit.Of(result) : null,
         Command = string.Join(' ', [parsed.RootCommandResult.Command.Name, .. parsed.Tokens.Select(token => token.Value)]),
     };
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using FastLog.Load.Local;
 using FastLog.Load.Reports;
 using FastLog.Load.Results;
 
@@ -29,6 +30,10 @@ internal sealed class ResultOutput(Command command)
         if (parsed.GetValue(_json))
         {
             Console.WriteLine(ResultJson.Write(result, isIndented: true));
+        }
+        else if (result.Local is not null)
+        {
+            Console.WriteLine($"{LocalText.Render(result)}\nThe report is {parsed.GetValue(_report)}.");
         }
         else
         {

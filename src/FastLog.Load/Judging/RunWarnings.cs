@@ -1,4 +1,5 @@
 using FastLog.Load.Conditions;
+using FastLog.Load.Local;
 using FastLog.Load.Results;
 
 namespace FastLog.Load.Judging;
@@ -14,6 +15,11 @@ internal static class RunWarnings
         if (result.IsInterrupted)
         {
             yield return "The run was interrupted.";
+        }
+
+        foreach (var warning in LocalText.Warnings(result))
+        {
+            yield return warning;
         }
 
         if (result.Quota is { } quota)

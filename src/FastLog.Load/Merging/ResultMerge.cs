@@ -23,6 +23,7 @@ internal static class ResultMerge
         {
             Command = string.Join('\n', parts.Select(part => part.Command)),
             StartedAt = start,
+            Local = null,
             Conditions = Conditions([.. parts.Select(part => part.Conditions!)], topics),
             PartitionsCount = parts[0].PartitionsCount * topics.Length,
             RecordsCount = parts.Sum(part => part.RecordsCount),

@@ -1,4 +1,5 @@
 using FastLog.Load.Judging;
+using FastLog.Load.Local;
 using FastLog.Load.Results;
 using static FastLog.Load.Conditions.Wording;
 
@@ -65,6 +66,11 @@ internal static class Finding
     public static string Of(NamedRun run)
     {
         var result = run.Result;
+        if (result.Local is not null)
+        {
+            return LocalText.Headline(run);
+        }
+
         if (result.Search is { SustainedRecordsPerSecond: null } search)
         {
             return result.IsInterrupted

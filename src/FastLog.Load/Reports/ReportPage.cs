@@ -1,5 +1,6 @@
 using FastLog.Load.Charts;
 using FastLog.Load.Conditions;
+using FastLog.Load.Local;
 using static System.Net.WebUtility;
 
 namespace FastLog.Load.Reports;
@@ -38,7 +39,7 @@ internal static class ReportPage
             <body>
             <p class="quiet">{title}</p>
             <h1>{HtmlEncode(Finding.Headline(runs))}</h1>
-            {(runs.Count > 1 ? Comparison(runs) : "")}
+            {(runs.Count > 1 ? Comparison(runs) : Each("p", LocalText.Details(runs[0].Result)))}
             {Notice("Read the figures with care", [.. ReportRows.Warnings(runs)])}
             <h2>Conditions</h2>
             {Table(runs, ReportRows.Conditions(runs))}

@@ -86,6 +86,9 @@ internal static class ReportRows
             .. Percentiles("end-to-end", result.EndToEndLatency),
             .. Percentiles(result.IsAcknowledged ? "acknowledgement" : "send", result.AcknowledgementLatency),
             .. Percentiles("commit", result.Transactions?.CommitLatency),
+            .. Percentiles("at half the rate,", result.Local?.HalfRate.AcknowledgementLatency),
+            ("limit", result.Local?.Limit.Kind.ToString().ToLowerInvariant()),
+            ("MB a second of the disk alone", result.Local is { } local ? $"{local.Disk.MegabytesPerSecond:N0}" : null),
             ("broker CPU seconds per GB", result.BrokerCpuSecondsPerGigabyte is { } cpu ? $"{cpu:N2}" : null),
         ];
         return from figure in figures

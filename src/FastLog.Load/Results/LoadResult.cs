@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using FastLog.Load.Conditions;
+using FastLog.Load.Local;
 using FastLog.Load.Measuring;
 using FastLog.Load.Sustaining;
 
@@ -113,6 +114,11 @@ public sealed record LoadResult
     /// <summary>Null unless the load searched for the sustainable rate.</summary>
     [JsonInclude]
     internal SearchSummary? Search { get; init; }
+
+    /// <summary>Null unless the load started its own nodes.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal LocalSummary? Local { get; init; }
 
     /// <summary>Why the figures may show the generator's limit instead of the cluster's; null if they do not.</summary>
     [JsonInclude]

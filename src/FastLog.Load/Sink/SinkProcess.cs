@@ -31,7 +31,7 @@ internal sealed class SinkProcess : IAsyncDisposable
     public static async Task<SinkProcess> StartAsync(
         IEnumerable<string> command, int partitionsCount, CancellationToken cancellationToken)
     {
-        ProcessStartInfo start = Self();
+        ProcessStartInfo start = OwnProgram.StartInfo();
         foreach (string name in command)
         {
             start.ArgumentList.Add(name);
@@ -70,23 +70,5 @@ internal sealed class SinkProcess : IAsyncDisposable
         }
 
         _process.Dispose();
-    }
-
-    /// <summary>This program: an executable of its own, or a library that <c>dotnet</c> runs.</summary>
-    private static ProcessStartInfo Self()
-    {
-        string program = Environment.ProcessPath ?? throw new LoadFailedException(
-            "the path of this program is unknown");
-        ProcessStartInfo start = new(program)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        };
-        if (Path.GetFileNameWithoutExtension(program) == "dotnet")
-        {
-            start.ArgumentList.Add(Environment.GetCommandLineArgs()[0]);
-        }
-
-        return start;
     }
 }

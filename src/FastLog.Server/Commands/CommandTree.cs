@@ -1,5 +1,6 @@
 using System.CommandLine;
 using FastLog.Server.Commands.Acls;
+using FastLog.Server.Commands.Bench;
 using FastLog.Server.Commands.Debugging;
 using FastLog.Server.Commands.Health;
 using FastLog.Server.Commands.Mirrors;
@@ -58,7 +59,9 @@ internal static class CommandTree
         root.Add(TokenCommand.Create());
         root.Add(LogDirsCommand.Create());
         root.Add(LogCommand.Create());
-        root.Add(LoadCommands.Bench());
+        var bench = LoadCommands.Bench();
+        bench.Add(LocalNodesCommand.Create());
+        root.Add(bench);
         root.Add(DoctorCommand.Create());
         root.Add(BundleCommand.Create());
         root.Add(ProfileCommand.Create());

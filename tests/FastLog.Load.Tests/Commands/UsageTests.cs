@@ -25,6 +25,8 @@ public sealed class UsageTests
     [InlineData("bench produce --start-at soon")]
     [InlineData("bench produce --duration-seconds 1e30")]
     [InlineData("bench sustain --p99-ms 0")]
+    [InlineData("bench local --nodes 2 --dir d")]
+    [InlineData("bench local --warmup-seconds -1 --dir d")]
     [InlineData("bench produce --rate 0")]
     [InlineData("bench produce --records -5")]
     [InlineData("bench produce --compression rar")]

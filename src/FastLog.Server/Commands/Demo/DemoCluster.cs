@@ -56,6 +56,8 @@ internal sealed class DemoCluster : IAsyncDisposable
     /// <summary>The nodes.</summary>
     public IReadOnlyList<DemoNode> Nodes => _nodes;
 
+    private string SlowStartAdvice { get; init; } = "; run it with --data DIR to keep the nodes' logs";
+
     /// <summary>Starts the processes.</summary>
     /// <param name="count">How many.</param>
     /// <param name="firstPort">The first of two ports for each node; 0 for free ones, the console's too; null for
@@ -81,13 +83,8 @@ internal sealed class DemoCluster : IAsyncDisposable
         };
         for (var id = 1; id <= count; id++)
         {
-            var home = HomeOf(directory, id);
-            Directory.CreateDirectory(home);
-            var properties = Path.Combine(home, "server.properties");
-            File.WriteAllLines(properties,
+            cluster.StartNode(id, directory,
             [
-                .. layout.PropertiesOf(id),
-                $"log.dirs={Path.Combine(home, "data")}",
                 $"broker.rack={Racks[(id - 1) % Racks.Length]}",
                 $"fastlog.client.racks={Racks[0]}:127.0.0.0/8",
 
@@ -102,7 +99,19 @@ internal sealed class DemoCluster : IAsyncDisposable
                 .. hasSample ? SampleTraffic.BrokerProperties : [],
                 .. cluster.Store is null ? [] : TieredTour.PropertiesOf(store),
             ]);
-            cluster._nodes.Add(DemoNode.Start(id, properties, Path.Combine(home, "server.log"), cluster._removed));
+        }
+
+        return cluster;
+    }
+
+    /// <summary>Starts nodes on free ports, without console or registry. The directory is removed at the end.</summary>
+    public static DemoCluster StartBare(int count, string directory, string[] settings)
+    {
+        var layout = new LoopbackCluster(UuidText.Format(StorageFormatter.NewId()), count);
+        var cluster = new DemoCluster(layout, new(0, 0), new(0, 0), directory) { SlowStartAdvice = "" };
+        for (var id = 1; id <= count; id++)
+        {
+            cluster.StartNode(id, directory, ["http.listeners=", .. settings]);
         }
 
         return cluster;
@@ -123,9 +132,7 @@ internal sealed class DemoCluster : IAsyncDisposable
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new IOException(
-                $"not all brokers were ready after {StartTimeMax.TotalSeconds} s; "
-                + "run it with --data DIR to keep the nodes' logs");
+            throw new IOException($"not all brokers were ready after {StartTimeMax.TotalSeconds} s{SlowStartAdvice}");
         }
     }
 
@@ -170,6 +177,15 @@ internal sealed class DemoCluster : IAsyncDisposable
 
         var data = Path.Combine(HomeOf(directory, 1), "data");
         return there > 0 && Directory.Exists(data) ? MetaProperties.Read(new PosixFileSystem(), data)?.ClusterId : null;
+    }
+
+    private void StartNode(int id, string directory, string[] settings)
+    {
+        var home = HomeOf(directory, id);
+        Directory.CreateDirectory(home);
+        var file = Path.Combine(home, "server.properties");
+        File.WriteAllLines(file, [.. _layout.PropertiesOf(id), $"log.dirs={Path.Combine(home, "data")}", .. settings]);
+        _nodes.Add(DemoNode.Start(id, file, Path.Combine(home, "server.log"), _removed));
     }
 
     private async Task WaitUntilSeesAllAsync(string server, CancellationToken cancellationToken)

@@ -1,0 +1,24 @@
+using FastLog.Load.Results;
+
+namespace FastLog.Load.Local;
+
+/// <summary>What a local benchmark found besides the result at full speed.</summary>
+/// <param name="Disk">What the disk does without a node.</param>
+/// <param name="Limit">What kept the rate from being higher.</param>
+/// <param name="HalfRate">The second measurement.</param>
+internal sealed record LocalSummary(BareDisk Disk, LocalLimit Limit, HalfRate HalfRate);
+
+/// <summary>What a disk does without a node.</summary>
+/// <param name="FileSystem">Such as ext4; null if unknown.</param>
+/// <param name="MegabytesPerSecond">The rate of large writes, each of which is synced.</param>
+/// <param name="SyncMs">The median time to sync a small append.</param>
+internal sealed record BareDisk(string? FileSystem, double MegabytesPerSecond, double SyncMs)
+{
+    public bool IsMemory => FileSystem is "tmpfs" or "ramfs";
+}
+
+/// <summary>The latency at half of the highest rate, where records do not queue in the producers.</summary>
+/// <param name="OfferedRecordsPerSecond">That rate.</param>
+/// <param name="AcknowledgementLatency">From the time at which a record was due.</param>
+/// <param name="FellBehind">Whether clearly fewer records were acknowledged than offered.</param>
+internal sealed record HalfRate(double OfferedRecordsPerSecond, LatencySummary AcknowledgementLatency, bool FellBehind);

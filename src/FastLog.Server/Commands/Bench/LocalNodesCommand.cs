@@ -1,0 +1,100 @@
+using System.CommandLine;
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using FastLog.Server.Commands.Demo;
+using FastLog.Storage;
+
+namespace FastLog.Server.Commands.Bench;
+
+/// <summary>
+/// The process that owns the nodes and the folder of <c>fastlog bench local</c>. It prints one line of JSON when they
+/// are ready, which FastLog.Load reads as <c>StartedNodes</c>, and removes them when its standard input ends.
+/// </summary>
+internal static partial class LocalNodesCommand
+{
+    private static readonly TimeSpan WatchPeriod = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>The command; only the benchmark needs it.</summary>
+    public static Command Create()
+    {
+        var parent = new Option<string>("--dir") { Required = true };
+        var nodes = new Option<int>("--nodes") { Required = true };
+        var partitions = new Option<int>("--partitions") { Required = true };
+        var probeMs = new Option<int>("--probe-ms") { Required = true };
+        var space = new Option<int?>("--space-gb");
+        var command = new Command("local-nodes", "Run the nodes of a local benchmark.")
+        {
+            parent, nodes, partitions, probeMs, space,
+        };
+        command.Hidden = true;
+        command.SetRun(async (parsed, cancellationToken) =>
+        {
+            // A terminal signals a whole process group. Neither Ctrl-C nor a hangup may interrupt the cleaning up.
+            _ = SetProcessGroup(0, 0);
+            using var folder = BenchFolder.Create(parsed.GetRequiredValue(parent));
+            var plan = SpacePlan.Of(
+                parsed.GetValue(nodes),
+                parsed.GetValue(partitions),
+                new PosixFileSystem().SpaceOf(folder.FullName).UsableBytes,
+                parsed.GetValue(space));
+            using var stopping = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, WatchInput());
+            try
+            {
+                await RunAsync(folder, plan, TimeSpan.FromMilliseconds(parsed.GetValue(probeMs)), stopping.Token)
+                    .ConfigureAwait(false);
+            }
+            catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+            {
+                // The benchmark ended before the nodes were ready.
+            }
+        });
+        return command;
+    }
+
+    private static async Task RunAsync(BenchFolder folder, SpacePlan plan, TimeSpan probeTime, CancellationToken stop)
+    {
+        var disk = DiskFigures.Measure(folder.FullName, probeTime, stop);
+
+        // The nodes get a relative path: in log.dirs, a comma or a backslash of the user's would lead elsewhere.
+        Environment.CurrentDirectory = Path.GetDirectoryName(folder.FullName)!;
+        await using var cluster = DemoCluster.StartBare(
+            plan.NodesCount,
+            Path.GetFileName(folder.FullName),
+            [$"min.insync.replicas={(plan.NodesCount / 2) + 1}", .. plan.BrokerProperties]);
+        await cluster.WaitUntilReadyAsync(stop).ConfigureAwait(false);
+        Console.WriteLine(JsonSerializer.Serialize(new
+        {
+            cluster.BootstrapServers,
+            ProcessIds = cluster.Nodes.Select(node => node.ProcessId),
+            Folder = folder.FullName,
+            SpaceGigabytes = plan.Gigabytes,
+            Disk = disk,
+        }));
+        while (!stop.IsCancellationRequested)
+        {
+            SpaceGuard.Enforce(folder.FullName, plan);
+            await Task.Delay(WatchPeriod, CancellationToken.None).ConfigureAwait(false);
+            if (cluster.Nodes.FirstOrDefault(node => node.Ended.IsCompleted) is { } dead)
+            {
+                throw new IOException(await dead.Ended.ConfigureAwait(false));
+            }
+        }
+    }
+
+    private static CancellationToken WatchInput()
+    {
+        var ended = new CancellationTokenSource();
+        new Thread(Watch) { IsBackground = true, Name = "input watch" }.Start();
+        return ended.Token;
+
+        void Watch()
+        {
+            using var input = Console.OpenStandardInput();
+            input.CopyTo(Stream.Null);
+            ended.Cancel();
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "setpgid")]
+    private static partial int SetProcessGroup(int processId, int groupId);
+}
