@@ -69,7 +69,8 @@ public sealed class TidyTests
     [Fact]
     public void The_top_holds_nothing_beyond_what_a_visitor_needs()
     {
-        HashSet<string> allowed = [.. VisibleAtTop, .. Repository.IgnoredFolders()];
+        // The benchmark that README suggests leaves its report here.
+        HashSet<string> allowed = [.. VisibleAtTop, .. Repository.IgnoredFolders(), "fastlog-bench.html"];
         Assert.All(
             Directory.EnumerateFileSystemEntries(Repository.Root).Select(path => Path.GetFileName(path)),
             name => Assert.True(name[0] == '.' || allowed.Contains(name), $"{name} lies at the top."));
