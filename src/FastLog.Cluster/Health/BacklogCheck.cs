@@ -100,7 +100,9 @@ internal static class BacklogCheck
             : $"At this rate the disk is full in {time}.";
         var reason = Invariant($"in {where}, {subject}: the backlog is {backlog.SizeInBytes / 1e6:N0} MB, and has ")
             + $"grown by {Resource.ShowRate(backlog.LastingGrowth)} for {ShowTime(backlog.GrowingSeconds)}. {harm} "
-            + (backlog.Urgency > 0 ? "The work waits for the disk" : "The work does not wait behind commits");
+            + (backlog.Urgency > 0 || backlog.Kind == BacklogKind.Retention
+                ? "The work waits for the disk"
+                : "The disk is not what holds it back");
         return HealthCheck.Warning(label + NameSuffix, reason, advice);
     }
 

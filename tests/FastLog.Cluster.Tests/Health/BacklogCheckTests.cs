@@ -42,6 +42,17 @@ public sealed class BacklogCheckTests
         Assert.Equal(isNamed, BacklogCheck.KeepsGrowing(backlog));
     }
 
+    // Retention takes no turns at the disk, and so never gets urgent.
+    [Theory]
+    [InlineData(nameof(BacklogKind.Retention), "The work waits for the disk")]
+    [InlineData(nameof(BacklogKind.Uploads), "The disk is not what holds it back")]
+    public void Without_urgency_only_retention_waits_for_the_disk(string kind, string cause)
+    {
+        var backlog = Uploads with { Kind = Enum.Parse<BacklogKind>(kind), Urgency = 0 };
+
+        Assert.EndsWith(cause, BacklogCheck.Of(backlog, "/data", roomBytes: null).Reason, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_backlog_that_the_disk_does_in_a_moment_gets_no_warning() =>
         Assert.False(BacklogCheck.KeepsGrowing(Uploads with { SizeInBytes = 240_000, LastingGrowth = 1_000 }));
