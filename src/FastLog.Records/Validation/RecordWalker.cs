@@ -24,10 +24,11 @@ internal static class RecordWalker
         RecordCursor cursor = new(plainRecords);
         while (tally.Index < header.RecordsCount)
         {
-            cursor.Advance(TakeSimpleRecords(cursor.Ahead, header.RecordsCount, ref tally));
-            if (tally.Index == header.RecordsCount)
+            if (tally.ReadRun(cursor.Ahead) is { Count: > 0 } run)
             {
-                break;
+                tally.Take(run.First, run.Count);
+                cursor.Advance(run.SizeInBytes);
+                continue;
             }
 
             if (!TryReadRecord(ref cursor, out WalkedRecord record))
@@ -61,29 +62,6 @@ internal static class RecordWalker
         }
 
         return BatchError.None;
-    }
-
-    /// <summary>Takes records as long as they are of the simple kind and numbered as they must be.</summary>
-    /// <returns>How many bytes they were.</returns>
-    // The runtime would profile this loop first, which makes it many times slower on a node that has just started.
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static int TakeSimpleRecords(ReadOnlySpan<byte> ahead, int recordsCount, ref Tally tally)
-    {
-        Tally local = tally;
-        int taken = 0;
-        while (local.Index < recordsCount)
-        {
-            int size = SimpleRecord.TryRead(ahead[taken..], out WalkedRecord record);
-            if (size == 0 || !local.TryTake(record))
-            {
-                break;
-            }
-
-            taken += size;
-        }
-
-        tally = local;
-        return taken;
     }
 
     /// <summary>Reads a record of any kind; false when it is not sound.</summary>
@@ -141,6 +119,7 @@ internal static class RecordWalker
     private struct Tally(in RecordBatchHeader header, bool requiresContiguousOffsets)
     {
         private readonly bool _requiresContiguousOffsets = requiresContiguousOffsets;
+        private readonly int _recordsCount = header.RecordsCount;
         private readonly int _lastOffsetDelta = header.LastOffsetDelta;
         private readonly bool _isAppendTime = header.TimestampType == TimestampType.LogAppendTime;
         private readonly long _baseTimestamp = header.BaseTimestamp;
@@ -153,6 +132,16 @@ internal static class RecordWalker
 
         /// <summary>Records taken.</summary>
         public int Index { get; private set; }
+
+        /// <summary>The run that follows the records taken so far, if it is numbered as the rules ask.</summary>
+        public readonly RecordRun ReadRun(ReadOnlySpan<byte> ahead)
+        {
+            var leftCount = _recordsCount - Index;
+            return _requiresContiguousOffsets ? RecordRun.Read(ahead, Index, leftCount)
+                : _offsetDeltaBefore < 0 || _offsetDeltaBefore >= _lastOffsetDelta ? default
+                : RecordRun.Read(
+                    ahead, _offsetDeltaBefore + 1, Math.Min(leftCount, _lastOffsetDelta - _offsetDeltaBefore));
+        }
 
         /// <summary>Takes a record, unless its offset delta is not what the rules ask for.</summary>
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -169,14 +158,14 @@ internal static class RecordWalker
             return isInPlace;
         }
 
-        /// <summary>Takes a record, whatever its offset delta.</summary>
+        /// <summary>Takes a record, or the run that it begins, whatever its offset delta.</summary>
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
-        public void Take(in WalkedRecord record)
+        public void Take(in WalkedRecord record, int count = 1)
         {
             if (record.KeyIsNull)
             {
                 _firstNullKeyIndex = _nullKeysCount == 0 ? Index : _firstNullKeyIndex;
-                _nullKeysCount++;
+                _nullKeysCount += count;
             }
 
             // A sum that wraps around is a timestamp like any other; the topic's limits are there to refuse it.
@@ -192,8 +181,8 @@ internal static class RecordWalker
                 _minTimestamp = timestamp;
             }
 
-            _offsetDeltaBefore = record.OffsetDelta;
-            Index++;
+            _offsetDeltaBefore = record.OffsetDelta + count - 1;
+            Index += count;
         }
 
         /// <summary>Fills in the summary once all records are taken.</summary>
