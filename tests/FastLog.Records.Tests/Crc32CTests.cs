@@ -24,7 +24,7 @@ public class Crc32CTests
     public void Every_length_at_every_alignment_agrees_with_the_bitwise_definition()
     {
         byte[] bytes = new Random(1).Bytes(5200);
-        int[] lengths = [.. Enumerable.Range(0, 300), .. Enumerable.Range(490, 60), .. Enumerable.Range(2030, 40), 2543, 2544, 2545, 4079, 4080, 5000];
+        int[] lengths = [.. Enumerable.Range(0, 2600), 4031, 4032, 4079, 4080, 5000];
         for (int alignment = 0; alignment < 8; alignment++)
         {
             uint state = ~0u;

@@ -21,8 +21,9 @@ public static class Crc32C
     //   256 B 9.4 / -     504 B 9.6 / 18.9    1 KiB 9.7 / 18.2    2 KiB 9.7 / 25.4
     //   8 KiB 9.7 / 25.5  64 KiB 9.7 / 24.9   1 MiB 9.7 / 24.1
     // Short lanes of 64 or 88 bytes start earlier but gain only to 12: the joins eat the rest.
-    private const int ShortLaneBytes = 168;
-    private const int LongLaneBytes = 680;
+    private const int ShortLaneBytes = 5 * StepBytes;
+    private const int LongLaneBytes = 21 * StepBytes;
+    private const int StepBytes = 32;
 
     private static bool IsHardwareAccelerated => Sse42.X64.IsSupported || ArmCrc32.Arm64.IsSupported;
 
@@ -114,19 +115,30 @@ public static class Crc32C
     private static uint StepTriple(uint state, ReadOnlySpan<byte> bytes, int laneBytes, uint[] zeros)
     {
         ref byte lane = ref MemoryMarshal.GetReference(bytes[..(3 * laneBytes)]);
-        uint first = state;
-        uint second = 0;
-        uint third = 0;
-        for (int i = 0; i < laneBytes; i += sizeof(ulong))
+        ulong first = state;
+        ulong second = 0;
+        ulong third = 0;
+        for (int left = laneBytes; left > 0; left -= StepBytes, lane = ref Unsafe.Add(ref lane, StepBytes))
         {
-            ref byte at = ref Unsafe.Add(ref lane, i);
-            first = BitOperations.Crc32C(first, Unsafe.ReadUnaligned<ulong>(ref at));
-            second = BitOperations.Crc32C(second, Unsafe.ReadUnaligned<ulong>(ref Unsafe.Add(ref at, laneBytes)));
-            third = BitOperations.Crc32C(third, Unsafe.ReadUnaligned<ulong>(ref Unsafe.Add(ref at, 2 * laneBytes)));
+            first = Step(first, ref lane);
+            second = Step(second, ref Unsafe.Add(ref lane, laneBytes));
+            third = Step(third, ref Unsafe.Add(ref lane, 2 * laneBytes));
         }
 
-        return Crc32CTables.AppendZeros(Crc32CTables.AppendZeros(first, zeros) ^ second, zeros) ^ third;
+        state = Crc32CTables.AppendZeros((uint)first, zeros) ^ (uint)second;
+        return Crc32CTables.AppendZeros(state, zeros) ^ (uint)third;
     }
+
+    // With one word for each step, the loop would take more instructions than the checksum.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static ulong Step(ulong state, ref byte at) =>
+        Word(Word(Word(Word(state, ref at, 0), ref at, 8), ref at, 16), ref at, 24);
+
+    // On x64 the portable method narrows the state after each word, which takes an instruction.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static ulong Word(ulong state, ref byte at, int offset) => Sse42.X64.IsSupported
+        ? Sse42.X64.Crc32(state, Unsafe.ReadUnaligned<ulong>(ref Unsafe.Add(ref at, offset)))
+        : BitOperations.Crc32C((uint)state, Unsafe.ReadUnaligned<ulong>(ref Unsafe.Add(ref at, offset)));
 
     /// <summary>Lane sizes, for the tables' initialisation.</summary>
     internal static (int ShortBytes, int LongBytes) LaneSizes => (ShortLaneBytes, LongLaneBytes);

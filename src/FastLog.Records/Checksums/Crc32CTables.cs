@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 
 namespace FastLog.Records;
 
@@ -47,6 +48,7 @@ internal static class Crc32CTables
     }
 
     /// <summary>The raw state after as many zero bytes as <paramref name="zeros"/> was built for.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static uint AppendZeros(uint state, uint[] zeros) =>
         zeros[(int)(byte)state]
         ^ zeros[256 + (int)(byte)(state >> 8)]

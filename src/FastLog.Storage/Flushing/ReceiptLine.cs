@@ -50,7 +50,13 @@ internal readonly record struct ReceiptLine(uint NameCrc, uint TopicCrc, long En
     private static uint SumOf(ReadOnlySpan<byte> data)
     {
         var sums = Vector128<uint>.Zero;
-        foreach (var words in MemoryMarshal.Cast<byte, Vector128<uint>>(data))
+        var left = MemoryMarshal.Cast<byte, Vector128<uint>>(data);
+        for (; left.Length >= 8; left = left[8..])
+        {
+            sums += left[0] + left[1] + left[2] + left[3] + left[4] + left[5] + left[6] + left[7];
+        }
+
+        foreach (var words in left)
         {
             sums += words;
         }
