@@ -7,36 +7,46 @@ namespace FastLog.Platform;
 internal readonly ref struct DiskAccess
 {
     [ThreadStatic]
-    private static Rights _current;
+    private static Rights _granted;
 
-    private readonly Rights _before;
+    // Every append and read opens several such scopes, so they only hide the rights and do not copy them.
+    [ThreadStatic]
+    private static bool _isMemoryOnly;
 
-    private DiskAccess(Rights rights) => (_before, _current) = (_current, rights);
+    private readonly Rights? _replaced;
+    private readonly bool _wasMemoryOnly;
+
+    private DiskAccess(Rights rights)
+        : this(isMemoryOnly: false) => (_replaced, _granted) = (_granted, rights);
+
+    private DiskAccess(bool isMemoryOnly) => (_wasMemoryOnly, _isMemoryOnly) = (_isMemoryOnly, isMemoryOnly);
 
     /// <summary>Whether the thread is in a scope of <see cref="MemoryOnly"/>.</summary>
-    public static bool IsMemoryOnly => _current.IsMemoryOnly;
+    public static bool IsMemoryOnly => _isMemoryOnly;
 
     /// <summary>Whether the thread does work that no commit waits for.</summary>
-    public static bool IsBackground => _current.Kind.IsBackground();
+    public static bool IsBackground => Current.Kind.IsBackground();
 
     /// <summary>The ticket of the work that this thread does for an executor, or null.</summary>
-    public static QueueProgress.Ticket? Ticket => _current.Ticket;
+    public static QueueProgress.Ticket? Ticket => Current.Ticket;
+
+    private static Rights Current => _isMemoryOnly ? default : _granted;
 
     /// <summary>
     /// Has reads use only the tail cache and the page cache. One that would wait throws
     /// <see cref="NeedsDiskException"/> and leaves nothing behind, so the caller can repeat it on the disk's executor.
     /// </summary>
-    public static DiskAccess MemoryOnly() => new(new Rights { IsMemoryOnly = true });
+    public static DiskAccess MemoryOnly() => new(isMemoryOnly: true);
 
     /// <summary>For code that serves the whole node on a disk's thread, or holds a lock that others need.</summary>
-    public static DiskAccess None() => new(default);
+    public static DiskAccess None() => new(rights: default);
 
     /// <summary>The thread is about to call a disk, or to take a lock that is held across such calls.</summary>
     /// <exception cref="NeedsDiskException">The thread reads from memory only.</exception>
     public static void BeforeWait(DiskExecutor disk, string call, string path)
     {
-        ref readonly var rights = ref _current;
-        if (rights.IsMemoryOnly)
+        ref readonly var rights = ref _granted;
+        if (_isMemoryOnly)
         {
             throw new NeedsDiskException();
         }
@@ -55,16 +65,23 @@ internal readonly ref struct DiskAccess
         rights.Ticket?.WaitsFor = disk.Progress;
     }
 
-    public void Dispose() => _current = _before;
+    public void Dispose()
+    {
+        _isMemoryOnly = _wasMemoryOnly;
+        if (_replaced.HasValue)
+        {
+            _granted = _replaced.Value;
+        }
+    }
 
-    internal static bool Allows(DiskExecutor disk) => _current.Disk == disk || _current.OtherDisk == disk;
+    internal static bool Allows(DiskExecutor disk) => Current.Disk == disk || Current.OtherDisk == disk;
 
     internal static DiskAccess Grant(DiskExecutor disk, DiskClass kind, QueueProgress.Ticket ticket) =>
         new(new Rights { Disk = disk, Kind = kind, Ticket = ticket });
 
     internal static DiskAccess Add(DiskExecutor disk) =>
-        new(Allows(disk) ? _current : _current with { Disk = disk, OtherDisk = _current.Disk, IsMemoryOnly = false });
+        new(Allows(disk) ? Current : Current with { Disk = disk, OtherDisk = Current.Disk });
 
     private readonly record struct Rights(
-        DiskExecutor? Disk, DiskExecutor? OtherDisk, DiskClass Kind, QueueProgress.Ticket? Ticket, bool IsMemoryOnly);
+        DiskExecutor? Disk, DiskExecutor? OtherDisk, DiskClass Kind, QueueProgress.Ticket? Ticket);
 }

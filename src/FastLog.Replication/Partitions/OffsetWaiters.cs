@@ -6,7 +6,8 @@ namespace FastLog.Replication.Partitions;
 /// <summary>
 /// Those who wait for one advancing offset of a partition (its durable end, or its high watermark).
 /// <para>
-/// No wake-up is lost: the offset is compared and the waiter registered under the lock under which the offset moves.
+/// No wake-up is lost: a waiter announces itself before it compares the offset, and the offset moves before anybody
+/// looks for waiters. So an offset that nobody waits for, as most are, moves without the lock.
 /// No waiter is called twice: it leaves the ring, under the lock, before it is called. The calls happen outside of
 /// the lock and one at a time: whoever finds a calling thread at work only leaves the new offset for it, so waiters
 /// are called in order of their offsets.
@@ -18,6 +19,9 @@ internal sealed class OffsetWaiters(Partition partition)
     private readonly OffsetWaiterRing _ring = new();
 
     private long _reached = -1;
+
+    // Whether a waiter may be registered, or is being called. It changes only under the lock.
+    private bool _isInUse;
     private ErrorCode _failure = ErrorCode.None;
 
     // Set while a thread is calling waiters; the fields tell RemoveWaiter whom it would have to wait for.
@@ -47,7 +51,8 @@ internal sealed class OffsetWaiters(Partition partition)
         ErrorCode failure;
         lock (_lock)
         {
-            if (_reached >= endOffset)
+            Interlocked.Exchange(ref _isInUse, true);
+            if (Volatile.Read(ref _reached) >= endOffset)
             {
                 return false;
             }
@@ -66,11 +71,17 @@ internal sealed class OffsetWaiters(Partition partition)
     /// <returns>How many registrations of it were taken out, that is how many calls will not come.</returns>
     public int Remove(IOffsetWaiter waiter)
     {
+        if (!Volatile.Read(ref _isInUse))
+        {
+            return 0;
+        }
+
         int removed;
         long call;
         lock (_lock)
         {
             removed = _ring.Remove(waiter);
+            NoteUse();
             if (!ReferenceEquals(_called, waiter) || _callingThreadId == Environment.CurrentManagedThreadId)
             {
                 return removed;
@@ -82,13 +93,24 @@ internal sealed class OffsetWaiters(Partition partition)
     }
 
     /// <summary>The offset has moved: calls everyone who waited for it or for less.</summary>
-    public void Advance(long reached) => Tell(reached, ErrorCode.None);
+    public void Advance(long reached)
+    {
+        for (var known = Volatile.Read(ref _reached); known < reached; known = Volatile.Read(ref _reached))
+        {
+            Interlocked.CompareExchange(ref _reached, reached, known);
+        }
+
+        if (Volatile.Read(ref _isInUse))
+        {
+            Tell(ErrorCode.None);
+        }
+    }
 
     /// <summary>Tells all, and all who come later, that the offset will not be reached.</summary>
     public void Fail(ErrorCode error)
     {
         Invariant.Check(error != ErrorCode.None, "a failure has an error code");
-        Tell(reached: -1, error);
+        Tell(error);
     }
 
     /// <summary>
@@ -109,14 +131,14 @@ internal sealed class OffsetWaiters(Partition partition)
         }
     }
 
-    private void Tell(long reached, ErrorCode failure)
+    private void Tell(ErrorCode failure)
     {
         lock (_lock)
         {
-            _reached = Math.Max(_reached, reached);
             _failure = failure == ErrorCode.None ? _failure : failure;
             if (_isCalling || !HasDue())
             {
+                NoteUse();
                 return;
             }
             _isCalling = true;
@@ -124,6 +146,8 @@ internal sealed class OffsetWaiters(Partition partition)
         }
         CallDue();
     }
+
+    private void NoteUse() => Volatile.Write(ref _isInUse, _isCalling || _ring.Count > 0);
 
     private bool HasDue() => _ring.Count > 0 && (_failure != ErrorCode.None || _ring.FirstEndOffset <= _reached);
 
@@ -141,6 +165,7 @@ internal sealed class OffsetWaiters(Partition partition)
                     _called = null;
                     _callingThreadId = 0;
                     _isCalling = false;
+                    NoteUse();
                     return;
                 }
                 isReached = _ring.FirstEndOffset <= _reached;

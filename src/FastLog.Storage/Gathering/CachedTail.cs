@@ -40,10 +40,9 @@ internal sealed class CachedTail(TailCache cache)
     {
         get
         {
-            lock (_lock)
-            {
-                return _start < _end ? _start : long.MaxValue;
-            }
+            // Every read asks, so this takes no lock. The file has all bytes before any start that was ever set.
+            var (end, start) = (Volatile.Read(ref _end), Volatile.Read(ref _start));
+            return start < end ? start : long.MaxValue;
         }
     }
 
