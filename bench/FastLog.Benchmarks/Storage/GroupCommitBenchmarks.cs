@@ -47,20 +47,44 @@ public class GroupCommitBenchmarks
     [Benchmark]
     public void AppendUntilDurable()
     {
+        EmptyFullLogs();
+        Append();
+        _gate!.Wait();
+    }
+
+    /// <summary>The batches reach the flusher together, as those of one produce request do.</summary>
+    [Benchmark]
+    public void AppendTogetherUntilDurable()
+    {
+        EmptyFullLogs();
+        using (OneCommit.Begin())
+        {
+            Append();
+        }
+
+        _gate!.Wait();
+    }
+
+    private void EmptyFullLogs()
+    {
         foreach (PartitionLog log in _logs)
         {
             if (log.SizeInBytes > LogBytesMax)
             {
                 log.TruncateFullyAndStartAt(log.LogEndOffset);
             }
+        }
+    }
 
+    private void Append()
+    {
+        foreach (PartitionLog log in _logs)
+        {
             AppendResult result = log.Append(_batch, AppendOrigin.Client, leaderEpoch: 1);
             if (result.Error != AppendError.None)
             {
                 throw new InvalidOperationException($"The append was refused: {result.Error} {result.Message}");
             }
         }
-
-        _gate!.Wait();
     }
 }

@@ -10,6 +10,7 @@ using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
 using FastLog.Replication;
+using FastLog.Storage;
 using FastLog.Replication.Partitions;
 using Entry = FastLog.Protocol.Messages.ProduceResponse.PartitionProduceResponse;
 
@@ -154,6 +155,9 @@ internal sealed partial class ProduceHandler(
     {
         var state = produce.Context.State;
         var bytesBefore = state.BatchesBytes;
+
+        // An idle flusher would otherwise begin with the first batch, and the answer would wait for two syncs.
+        using var together = OneCommit.Begin();
         foreach (var topic in request.TopicData)
         {
             var topicEntry = produce.Response.Responses.Add();

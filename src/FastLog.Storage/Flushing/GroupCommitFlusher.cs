@@ -92,15 +92,26 @@ internal sealed class GroupCommitFlusher
 
     public void Enqueue(LogCommits log)
     {
-        if (OneCommit.TryKeep(this, log) || !log.TryQueue(_home))
+        if (!log.IsQueuedAt(_home) && !OneCommit.TryKeep(this, log))
         {
-            return;
+            EnqueueAll([log]);
         }
+    }
 
+    /// <summary>Lets logs wait for the same round.</summary>
+    public void EnqueueAll(ReadOnlySpan<LogCommits> logs)
+    {
         IWorker? sleeper;
         lock (_gate)
         {
-            _schedule.Add(log);
+            foreach (var log in logs)
+            {
+                if (log.TryQueue(_home))
+                {
+                    _schedule.Add(log);
+                }
+            }
+
             sleeper = TakeSleeper();
         }
 

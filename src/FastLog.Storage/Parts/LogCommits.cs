@@ -33,6 +33,9 @@ internal sealed class LogCommits(SegmentSet set)
         set => _cachedTailBytes = value;
     }
 
+    /// <summary>Whether consumers read another replica of the log.</summary>
+    public bool IsReadElsewhere => _cachedTailBytes < int.MaxValue;
+
     /// <summary>The sequence of the log's newest entry in the commit journal; the journal's own, under its lock.</summary>
     public long JournaledSequence { get; set; }
 
@@ -69,6 +72,9 @@ internal sealed class LogCommits(SegmentSet set)
         if (Volatile.Read(ref _unflushedRecords) >= config.FlushMessages)
             MarkDirty();
     }
+
+    /// <summary>Whether a directory's flusher has yet to look at the log, and so will find what was appended.</summary>
+    public bool IsQueuedAt(ILogHome home) => Interlocked.CompareExchange(ref _queuedAt, home, home) == home;
 
     /// <summary>True when the log was not waiting for a directory's flusher and is now.</summary>
     public bool TryQueue(ILogHome home) => Interlocked.Exchange(ref _queuedAt, home) != home;
