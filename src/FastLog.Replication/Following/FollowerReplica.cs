@@ -16,7 +16,7 @@ namespace FastLog.Replication;
 /// </summary>
 internal sealed partial class FollowerReplica : IFollowerRole, IFollower, ILogListener
 {
-    // Nobody reads here until this broker leads, and then consumers that are little behind find records in memory.
+    // Nobody reads here until this broker leads. Large writes bypass the page cache, and so much of the others stays.
     private const int CachedTailBytes = 16 * 1024 * 1024;
     private const int SlowDiskPauseMs = 100;
     private const int DeletionLookMs = 20;

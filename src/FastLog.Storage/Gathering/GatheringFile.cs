@@ -113,7 +113,7 @@ internal sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadabl
         // The zeros behind a direct write must not take the file beyond the positions of an index.
         _isDirect = cache.Options.IsDirectWriteEnabled && readers < device.CachedFrom
             && position + sizeInBytes < int.MaxValue - BlockBytes;
-        _isRead = readers != Readers.None;
+        _isRead = readers > Readers.None;
         return (_gathered ??= new CachedTail(cache)).TryAdd(position, head, payload);
     }
 

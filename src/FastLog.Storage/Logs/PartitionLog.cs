@@ -20,7 +20,7 @@ public sealed partial class PartitionLog
         Set = new SegmentSet(home, partition, topicId, store, config, loaded);
         Commits = new LogCommits(Set);
         Commits.CommitAll();
-        Gathering = new LogGathering(Set);
+        Gathering = new LogGathering(Set, Commits);
         Reader = new LogReader(Set, Gathering);
         Producers = new LogProducers(Set, loaded.Producers);
         Producers.LoadAborts();

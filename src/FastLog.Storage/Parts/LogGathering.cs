@@ -7,7 +7,7 @@ using FastLog.Storage.Parts;
 namespace FastLog.Storage;
 
 /// <summary>A busy log gathers its appends in memory; one that falls idle leaves its file as Kafka would.</summary>
-internal sealed class LogGathering(SegmentSet set)
+internal sealed class LogGathering(SegmentSet set, LogCommits commits)
 {
     private GatherRule _gatherRule = new();
     private volatile bool _isGathering;
@@ -83,6 +83,7 @@ internal sealed class LogGathering(SegmentSet set)
             _isGathering = true;
             readers = config.IsCompacted ? Readers.BackgroundTask
                 : readers == Readers.Late && Late.IsBeyondCache(nowMs) ? Readers.Expected
+                : readers == Readers.None && commits.IsReadElsewhere ? Readers.Elsewhere
                 : readers;
             if (active.Appender.TryGather(head, payload, cache, readers, FullBytes(active, config.SegmentBytes)))
             {

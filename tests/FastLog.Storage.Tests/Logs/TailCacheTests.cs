@@ -126,6 +126,28 @@ public sealed class TailCacheTests
         Assert.Equal((true, false), (_stand.Log.MayReadFromDisk(0, 1), log.MayReadFromDisk(0, 1)));
     }
 
+    [Theory]
+    [InlineData(int.MaxValue, false, false)]
+    [InlineData(1_000_000, true, false)]
+    [InlineData(1_000_000, false, true)]
+    public void At_a_low_rate_only_a_follower_without_readers_bypasses_the_page_cache(
+        int cachedTailBytes, bool isRead, bool isDirect)
+    {
+        var options = LogStand.Options with { BusyAppendsMin = 0, DirectBytesPerSecondMin = int.MaxValue };
+        var stand = new LogStand(options: options);
+        stand.Log.CachedTailBytes = cachedTailBytes;
+        if (isRead)
+        {
+            stand.Log.ReadRecords(0, 1, long.MaxValue, atLeastOneBatch: true);
+        }
+
+        stand.MustAppend(Batch);
+        stand.Flush();
+
+        Assert.Equal(isDirect, stand.Log.Set.Segments[0].Log.WasWrittenDirectly(0));
+        Assert.Equal(TestBatches.Stored(Batch, 0, 0), Assert.Single(stand.ReadAll()));
+    }
+
     [Fact]
     public void Index_entries_are_not_written_by_appends_either()
     {
