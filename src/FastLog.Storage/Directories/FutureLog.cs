@@ -1,6 +1,7 @@
 using System.Buffers;
 using FastLog.Platform;
 using FastLog.Records;
+using FastLog.Storage.Directories;
 
 namespace FastLog.Storage;
 
@@ -18,6 +19,7 @@ public sealed class FutureLog
     // What is left when the log's own lock is taken is copied in such runs.
     private const int RunBytesMax = 1024 * 1024;
 
+    private readonly ArrivingLogs _arriving;
     private readonly Lock _cutLock = new();
     private readonly SegmentStore _store;
     private readonly PartitionLog _copy;
@@ -27,16 +29,16 @@ public sealed class FutureLog
     private bool _holdsCleaning;
     private bool _hasEnded;
 
-    internal FutureLog(PartitionLog current, LogDirectory destination, SegmentStore store, LoadedLog empty)
+    internal FutureLog(PartitionLog current, ArrivingLogs arriving, SegmentStore store, LoadedLog empty)
     {
         Current = current;
-        Destination = destination;
+        _arriving = arriving;
         _store = store;
 
         // Nobody waits for a record of the copy: it is synced once, when it takes its place.
         var config = current.Config with { FlushMessages = long.MaxValue };
         _roundEnd = current.LogEndOffset;
-        _copy = new PartitionLog(new FutureHome(destination), current.Partition, current.TopicId, store, config, empty);
+        _copy = new PartitionLog(new FutureHome(Destination), current.Partition, current.TopicId, store, config, empty);
         current.Set.OnCut = NoteCut;
     }
 
@@ -44,7 +46,7 @@ public sealed class FutureLog
     public PartitionLog Current { get; }
 
     /// <summary>Where it goes.</summary>
-    public LogDirectory Destination { get; }
+    public LogDirectory Destination => _arriving.Destination;
 
     /// <summary>Bytes copied that are still kept.</summary>
     public long SizeInBytes => _copy.SizeInBytes;
@@ -116,7 +118,7 @@ public sealed class FutureLog
     public void TakePlace()
     {
         Invariant.Check(_holdsCleaning, "a log is copied before its copy takes its place");
-        Destination.Adopt(this);
+        _arriving.Adopt(this);
         End();
     }
 
@@ -127,7 +129,7 @@ public sealed class FutureLog
         {
             End();
             _copy.Abandon();
-            Destination.RemoveFuture(this);
+            _arriving.Remove(this);
         }
     }
 
@@ -138,7 +140,7 @@ public sealed class FutureLog
         {
             End();
             _copy.Abandon();
-            Destination.ForgetFuture(this);
+            _arriving.Forget(this);
         }
     }
 
@@ -185,7 +187,7 @@ public sealed class FutureLog
         IsInDoubt = true;
         try
         {
-            Destination.RenameDurably(_store.Directory, path);
+            _arriving.RenameDurably(_store.Directory, path);
         }
         catch (DiskException failure) when (failure.IsOutOfSpace)
         {

@@ -40,18 +40,23 @@ public sealed partial class LogDirectory
     public PartitionLog CreateOrOpen(TopicPartition partition, Guid topicId, LogConfig config) =>
         FindOrLoad(partition, topicId, config, acceptsShortEnd: false);
 
-    private PartitionLog FindOrLoad(TopicPartition partition, Guid topicId, LogConfig config, bool acceptsShortEnd)
+    internal PartitionLog FindOrLoad(TopicPartition partition, Guid topicId, LogConfig config, bool acceptsShortEnd)
     {
         ArgumentNullException.ThrowIfNull(config);
-        if (_logs.TryGetValue(partition, out PartitionLog? open))
-            return open;
+        return Find(partition)
+            ?? RunOpening(partition, () => Find(partition) ?? Load(partition, topicId, config, acceptsShortEnd));
+    }
+
+    /// <summary>Opens files of a partition under its lock, which the directory's stop waits for.</summary>
+    internal T RunOpening<T>(TopicPartition partition, Func<T> open)
+    {
         try
         {
             lock (LockOf(partition))
             {
                 if (IsOffline || Volatile.Read(ref _isDisposed))
                     throw new LogUnavailableException(partition);
-                return Find(partition) ?? Load(partition, topicId, config, acceptsShortEnd);
+                return open();
             }
         }
         catch (DiskException failure)
@@ -94,6 +99,115 @@ public sealed partial class LogDirectory
 
     /// <summary>Closes the files of segments that were not used since the last call. For the broker's scheduler.</summary>
     public void CloseIdleFiles() => _resources.OpenFiles.CloseIdle();
+
+    /// <summary>
+    /// Renames the directory of a partition that is not open to <c>topic-partition.uuidhex-stray</c>: it is served no
+    /// more and nothing of it is lost.
+    /// </summary>
+    /// <returns>The directory's new name.</returns>
+    /// <exception cref="DiskException">The directory failed and is offline.</exception>
+    public string SetAside(TopicPartition partition)
+    {
+        var stray = StrayFolder.NewName(partition);
+        try
+        {
+            lock (LockOf(partition))
+            {
+                lock (_changeLock)
+                {
+                    Invariant.Check(!_logs.ContainsKey(partition), "an open log is not set aside");
+                    Space.UseReserve(() => _files.Rename(PathOf(partition), Path.Combine(DirectoryPath, stray)));
+                    _files.SyncDirectory(DirectoryPath);
+                    _unopened.TryRemove(partition, out _);
+                    Checkpoints.Remove(partition);
+                }
+            }
+        }
+        catch (DiskException failure) when (!failure.IsOutOfSpace)
+        {
+            Fail(failure);
+            throw;
+        }
+
+        return stray;
+    }
+
+    /// <summary>Closes a log and changes its files. It is next opened as after a crash.</summary>
+    internal void Mend(TopicPartition partition, Action change)
+    {
+        try
+        {
+            lock (LockOf(partition))
+            {
+                lock (_changeLock)
+                {
+                    if (IsOffline || Volatile.Read(ref _isDisposed))
+                    {
+                        throw new LogUnavailableException(partition);
+                    }
+
+                    if (_logs.TryRemove(partition, out var log))
+                    {
+                        // The copy that is set aside is to have what only the memory and the journal hold.
+                        log.Commits.SyncFiles();
+                        log.Abandon();
+                        _journal?.Forget(log.Commits);
+                    }
+
+                    _unopened.TryRemove(partition, out _);
+                    _foundSynced.TryRemove(partition, out _);
+                    change();
+                }
+            }
+        }
+        catch (DiskException failure) when (!failure.IsOutOfSpace && !failure.IsRefused)
+        {
+            Fail(failure);
+            throw;
+        }
+    }
+
+    /// <summary>Makes a log of another directory one of this. Both actions run under the source's locks.</summary>
+    internal void TakeOver(PartitionLog log, LogDirectory source, Action switchFiles, Action onMoved)
+    {
+        var partition = log.Partition;
+
+        // A move takes these locks of its source only, so two opposite moves do not wait for each other.
+        using var opening = source.LockOf(partition).EnterScope();
+        using var changing = source._changeLock.EnterScope();
+        if (source.Find(partition) != log || IsOffline)
+        {
+            throw new LogUnavailableException(partition);
+        }
+
+        // Before it moves: a failure from then on is its failure too.
+        _logs[partition] = log;
+        DiskThreadCheck.NoteMove(source.Disk, Disk);
+        try
+        {
+            switchFiles();
+        }
+        catch
+        {
+            _logs.TryRemove(partition, out _);
+            throw;
+        }
+
+        source._logs.TryRemove(partition, out _);
+        try
+        {
+            source.RemoveFolders((partition, null, log.Config.FileDeleteDelayMs));
+            new MovedFromFile(_files, PathOf(partition)).DeleteUnsynced();
+        }
+        catch (DiskException failure)
+        {
+            // The log is here all the same, and the next start deletes the old folder.
+            source.FailAnywhere(failure);
+        }
+
+        // Last, so that whoever waits for the end of the move finds one folder.
+        onMoved();
+    }
 
     private PartitionLog Load(TopicPartition partition, Guid topicId, LogConfig config, bool acceptsShortEnd)
     {
@@ -229,5 +343,5 @@ public sealed partial class LogDirectory
 
     private Lock LockOf(TopicPartition partition) => _partitionLocks[(uint)partition.GetHashCode() % PartitionLocksCount];
 
-    private string PathOf(TopicPartition partition) => Path.Combine(DirectoryPath, partition.ToString());
+    internal string PathOf(TopicPartition partition) => Path.Combine(DirectoryPath, partition.ToString());
 }

@@ -1,20 +1,13 @@
-using FastLog.Records;
-using FastLog.Storage.Inspection;
-using Microsoft.Extensions.Logging;
-
 namespace FastLog.Storage;
 
-/// <content>Logs that have less than they had. Whatever is taken out of one is kept in a
-/// <see cref="StrayFolder"/>.</content>
+/// <content>Logs that have less than they had: see <see cref="Directories.DirectoryRepair"/>.</content>
 public sealed partial class LogDirectory
 {
     /// <summary>Whether it has lost its logs and kept its id, until <see cref="ExpectStored"/> names them.</summary>
     public bool WasEmptied => Checkpoints.StoredLogs.AreUnknown;
 
     /// <summary>What was set aside here.</summary>
-    public StrayFolders Strays => field ??= new StrayFolders(_files, DirectoryPath, _logger);
-
-    private SideFile ScrubFile => new(_files, Path.Combine(DirectoryPath, ScrubCheckpoint.Name));
+    public StrayFolders Strays => _repair.Strays;
 
     /// <summary>Notes logs that have had records here, although their folders are gone.</summary>
     public void ExpectStored(IEnumerable<ExistingPartition> logs) => Guarded(() => Checkpoints.StoredLogs.Expect(logs));
@@ -51,40 +44,8 @@ public sealed partial class LogDirectory
     /// <exception cref="LogUnavailableException">The directory is offline or closed.</exception>
     /// <exception cref="DiskException">The disk is full, a file is refused, or the directory failed.</exception>
     public PartitionLog OpenWhatIsLeft(
-        TopicPartition partition, Guid topicId, LogConfig config, bool keepsDoubted = true)
-    {
-        try
-        {
-            while (true)
-            {
-                var log = FindOrLoad(partition, topicId, config, acceptsShortEnd: true);
-                if (keepsDoubted)
-                {
-                    Guarded(() => Checkpoints.CommittedEpochs.Lower(log.Set, log.LogEndOffset));
-                }
-
-                if (keepsDoubted || log.Damage.DoubtedOffset is not { } offset)
-                {
-                    return log;
-                }
-
-                // Of two starts the lower one loses nothing, and the leader tells the right one.
-                Mend(partition, log.Damage.HasLostStart
-                    ? () => Checkpoints.LogStarts.Set(partition, offset)
-                    : () => SetAsideFrom(partition, topicId, offset));
-            }
-        }
-        catch (DiskException refusal)
-            when (refusal.IsRefused && !keepsDoubted && _files.DirectoryExists(PathOf(partition)))
-        {
-            _logger.LogWarning(
-                "The log of {Partition} cannot be opened. Its folder was moved to {Stray}, "
-                + "and an empty log replaces it",
-                partition,
-                SetAside(partition));
-            return CreateOrOpen(partition, topicId, config);
-        }
-    }
+        TopicPartition partition, Guid topicId, LogConfig config, bool keepsDoubted = true) =>
+        _repair.OpenWhatIsLeft(partition, topicId, config, keepsDoubted);
 
     /// <summary>What the checkpoints say of a log; 0 where they say nothing.</summary>
     public (long StartOffset, long RecoveryPoint) CheckpointsOf(TopicPartition partition) =>
@@ -96,132 +57,12 @@ public sealed partial class LogDirectory
     /// </summary>
     /// <param name="partition">The log, whose folder exists.</param>
     /// <param name="startOffset">Where it starts from now on.</param>
-    public void DropDerivedFiles(TopicPartition partition, long startOffset) => Mend(partition, () =>
-    {
-        Checkpoints.LogStarts.Set(partition, startOffset);
-        Checkpoints.Lower(partition, 0);
-        var found = PartitionFiles.List(_files, PathOf(partition));
-        foreach (var name in found.Indexes.Concat([LeaderEpochFile.Name, SegmentList.Name, PartitionMetadataFile.Name]))
-        {
-            _files.DeleteFile(Path.Combine(found.Directory, name));
-        }
-
-        _files.SyncDirectory(found.Directory);
-    });
-
-    /// <summary>
-    /// Renames the directory of a partition that is not open to <c>topic-partition.uuidhex-stray</c>: it is served no
-    /// more and nothing of it is lost.
-    /// </summary>
-    /// <returns>The directory's new name.</returns>
-    /// <exception cref="DiskException">The directory failed and is offline.</exception>
-    public string SetAside(TopicPartition partition)
-    {
-        var stray = StrayFolder.NewName(partition);
-        try
-        {
-            lock (LockOf(partition))
-            {
-                lock (_changeLock)
-                {
-                    Invariant.Check(!_logs.ContainsKey(partition), "an open log is not set aside");
-                    Space.UseReserve(() => _files.Rename(PathOf(partition), Path.Combine(DirectoryPath, stray)));
-                    _files.SyncDirectory(DirectoryPath);
-                    _unopened.TryRemove(partition, out _);
-                    Checkpoints.Remove(partition);
-                }
-            }
-        }
-        catch (DiskException failure) when (!failure.IsOutOfSpace)
-        {
-            Fail(failure);
-            throw;
-        }
-
-        return stray;
-    }
+    public void DropDerivedFiles(TopicPartition partition, long startOffset) =>
+        _repair.DropDerivedFiles(partition, startOffset);
 
     /// <summary>Null when the file is missing or damaged: the pass then begins again.</summary>
-    public ScrubCheckpoint? ReadScrubCheckpoint()
-    {
-        try
-        {
-            return ScrubFile.ReadText() is { } text ? ScrubCheckpoint.Parse(ScrubFile.FilePath, text) : null;
-        }
-        catch (Exception damage) when (damage is CheckpointFormatException or DiskException)
-        {
-            _logger.LogWarning(
-                "{Problem}. The background scan for damaged records (scrubbing) restarts from the beginning",
-                damage.Message);
-            return null;
-        }
-    }
+    public ScrubCheckpoint? ReadScrubCheckpoint() => _repair.ReadScrubCheckpoint();
 
     /// <summary>Writes it, unless the disk is full or offline.</summary>
-    public void WriteScrubCheckpoint(ScrubCheckpoint checkpoint) =>
-        Guarded(() => ScrubFile.WriteText(checkpoint.Format()));
-
-    // Afterwards the log is closed, and is opened as after a crash.
-    private void Mend(TopicPartition partition, Action change)
-    {
-        try
-        {
-            lock (LockOf(partition))
-            {
-                lock (_changeLock)
-                {
-                    if (IsOffline || Volatile.Read(ref _isDisposed))
-                    {
-                        throw new LogUnavailableException(partition);
-                    }
-
-                    if (_logs.TryRemove(partition, out var log))
-                    {
-                        // The copy that is set aside is to have what only the memory and the journal hold.
-                        log.Commits.SyncFiles();
-                        log.Abandon();
-                        _journal?.Forget(log.Commits);
-                    }
-
-                    _unopened.TryRemove(partition, out _);
-                    _foundSynced.TryRemove(partition, out _);
-                    change();
-                }
-            }
-        }
-        catch (DiskException failure) when (!failure.IsOutOfSpace && !failure.IsRefused)
-        {
-            Fail(failure);
-            throw;
-        }
-    }
-
-    // Newest first, so that a crash leaves no hole.
-    private void SetAsideFrom(TopicPartition partition, Guid topicId, long offset)
-    {
-        var store = new SegmentStore(_resources, PathOf(partition));
-        var stray = new StrayFolder(_files, store.Directory, partition);
-        Space.UseReserve(() => new PartitionMetadataFile(_files, stray.FolderPath).Write(topicId));
-        _logger.LogWarning(
-            "{Partition}: the data removed from its damaged log is kept in {Stray}", partition, stray.FolderPath);
-        foreach (var baseOffset in SegmentInventory.BasesOf(_files.ListFiles(store.Directory)).OrderDescending())
-        {
-            var path = store.PathOf(baseOffset, SegmentNames.Log);
-            if (baseOffset >= offset)
-            {
-                stray.Move(path);
-                store.DeleteFiles(baseOffset);
-                store.SyncDirectory();
-            }
-            else
-            {
-                stray.MoveFrom(path, offset);
-            }
-
-            if (baseOffset <= offset)
-            {
-                break;
-            }
-        }
-    }
+    public void WriteScrubCheckpoint(ScrubCheckpoint checkpoint) => _repair.WriteScrubCheckpoint(checkpoint);
 }

@@ -94,7 +94,7 @@ public sealed partial class LogDirectory
             _journal?.Forget(log);
     }
 
-    private void Fail(Exception failure)
+    internal void Fail(Exception failure)
     {
         if (TryTakeOffline(failure))
             TellFailed(failure);
@@ -143,7 +143,7 @@ public sealed partial class LogDirectory
         }
     }
 
-    private void Guarded(Action action)
+    internal void Guarded(Action action)
     {
         if (IsOffline)
             return;
@@ -234,7 +234,7 @@ public sealed partial class LogDirectory
         }
         StopFlusher();
         Space.Removal.Dispose();
-        foreach (FutureLog future in _futures.Values)
+        foreach (FutureLog future in Futures)
             future.Leave();
         Guarded(WriteEpochsTogether);
         bool areMany = _logs.Count >= SyncAllLogsMin;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using FastLog.Platform;
 using FastLog.Platform.Sharing;
+using FastLog.Storage.Directories;
 using FastLog.Storage.Flushing;
 using Microsoft.Extensions.Logging;
 
@@ -32,6 +33,8 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     private readonly IDisposable _directoryLock;
     private readonly CommitJournal? _journal;
     private readonly GroupCommitFlusher _flusher;
+    private readonly ArrivingLogs _arriving;
+    private readonly DirectoryRepair _repair;
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _logs = new();
     private readonly ConcurrentDictionary<TopicPartition, Guid?> _unopened = new();
     private readonly ConcurrentDictionary<string, int> _refusedFiles = new();
@@ -72,6 +75,8 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         };
         Checkpoints = new DirectoryCheckpoints(path, _resources);
         DiskLimit = new KnownDiskLimit(new DiskLimitFile(files, path), Disk.Device);
+        _arriving = new ArrivingLogs(this, _resources);
+        _repair = new DirectoryRepair(this, _resources);
         _directoryLock = directoryLock;
         _journal = options.CommitJournalBytes > 0 ? new CommitJournal(files, path, options.CommitJournalBytes / 2) : null;
         var batch = new DiskBatch(Disk, startsThreads ? options.SyncThreadsMax : 1);
@@ -349,7 +354,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         }
     }
 
-    private void SyncRootIfDirty()
+    internal void SyncRootIfDirty()
     {
         // Whoever comes second waits: it may only go on once the names are synced.
         lock (_rootLock)
