@@ -208,7 +208,8 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
         var request = new ReportMirrorsRequest { BrokerId = _context.NodeId, BrokerEpoch = _context.BrokerEpoch };
         foreach (var partition in topics.SelectMany(LedOf))
         {
-            var mirrored = Find(partition) ?? (_mirrored[partition] = new(partition, this, _context, _logger));
+            var mirrored = Find(partition)
+                ?? (_mirrored[partition] = new(partition, partition.Replica, this, _context, _logger));
             mirrored.Follow(_sources.GetValueOrDefault(partition.Replica.Mirror!.MirrorId));
             if (request.Partitions.Count < ReportedMax && mirrored.Advance() is { } report)
             {

@@ -26,10 +26,9 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
     // A session tells nothing of a partition without news, but always answers for one that joins it.
     private bool _leavesSession = true;
 
-    public Replica Replica => Partition.Replica;
+    public Replica Replica => owner.Replica;
 
-    public Guid TopicId { get; } =
-        source.Names.Add(owner.Partition.Replica.Topic, place.TopicId, owner.Partition.Replica.TopicId);
+    public Guid TopicId { get; } = source.Names.Add(owner.Replica.Topic, place.TopicId, owner.Replica.TopicId);
 
     public int LeaderEpoch => _pace.LeaderEpoch;
 

@@ -12,7 +12,7 @@ namespace FastLog.Replication.Mirroring;
 
 /// <summary>A mirrored partition while this broker leads it: who copies into it, and how far it is.</summary>
 internal sealed partial class MirroredPartition(
-    IMirrorTarget partition, BrokerMirrors mirrors, ReplicationContext context, ILogger logger)
+    IMirrorTarget partition, Replica replica, BrokerMirrors mirrors, ReplicationContext context, ILogger logger)
 {
     public const string TooFewInSync =
         "The mirrored partition has fewer in-sync replicas than min.insync.replicas requires.";
@@ -49,9 +49,9 @@ internal sealed partial class MirroredPartition(
     /// <summary>The highest leader epoch that the source is known to have had.</summary>
     public int SourceEpoch => Math.Max(_sourceEpoch, Recorded.SourceEpoch);
 
-    private Replica Replica => partition.Replica;
+    public Replica Replica => replica;
 
-    private PartitionLog Log => partition.Log;
+    private PartitionLog Log => replica.Log;
 
     private TopicMirror Topic => Replica.Mirror!;
 
@@ -66,8 +66,8 @@ internal sealed partial class MirroredPartition(
     private bool IsComplete => _follower is { Problem: null } && Log.LogEndOffset >= _sourceEnd;
 
     private bool MayHaveGaps => !Log.Config.IsCompacted
-        && _route.Source?.Compaction.IsCompacted(partition.Replica.Topic) != true
-        && (Log.MayHaveGaps || partition.Replica.Remote?.Segments.Exists(segment => segment.IsGap) == true);
+        && _route.Source?.Compaction.IsCompacted(Replica.Topic) != true
+        && (Log.MayHaveGaps || Replica.Remote?.Segments.Exists(segment => segment.IsGap) == true);
 
     // The shorter time counts, because the copy's may be what the source had before a pause.
     private long? TombstonesKeptMs => (_route.Source?.Compaction.TombstonesKeptMs(Replica.Topic), Log.Config) switch

@@ -7,10 +7,6 @@ namespace FastLog.Replication.Partitions;
 /// <summary>A partition that is led here, as its mirror sees it: the way in, and how far its replicas are.</summary>
 internal interface IMirrorTarget
 {
-    Replica Replica { get; }
-
-    PartitionLog Log { get; }
-
     /// <inheritdoc cref="Partition.LeaderEpoch"/>
     int LeaderEpoch { get; }
 

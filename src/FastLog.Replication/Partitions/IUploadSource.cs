@@ -1,16 +1,11 @@
 using FastLog.Configs;
 using FastLog.Metadata.Images;
-using FastLog.Storage;
 
 namespace FastLog.Replication.Partitions;
 
 /// <summary>A partition that is led here, as tiering sees it: what is committed, and where it starts.</summary>
 internal interface IUploadSource
 {
-    Replica Replica { get; }
-
-    PartitionLog Log { get; }
-
     /// <inheritdoc cref="Partition.LeaderEpoch"/>
     int LeaderEpoch { get; }
 

@@ -13,8 +13,6 @@ public sealed partial class Partition : IMirrorTarget
     /// <summary>Whether only its mirror may write to it.</summary>
     internal bool IsMirrored => LeaderEpoch < Replica.Mirror?.Find(Index)?.OpenEpoch;
 
-    PartitionLog IMirrorTarget.Log => Log;
-
     /// <summary>
     /// <see cref="EndOffsetForEpoch"/> for a consumer, which may bring an epoch of the source along. Whatever it read
     /// before the switch, on either cluster, holds up to the end of the source's records.

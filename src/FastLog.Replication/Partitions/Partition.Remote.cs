@@ -15,8 +15,6 @@ public sealed partial class Partition : IUploadSource
 
     private DownloadNews? _downloads;
 
-    PartitionLog IUploadSource.Log => Log;
-
     // Made at the first need: most partitions never download.
     private DownloadNews Downloads => Volatile.Read(ref _downloads)
         ?? Interlocked.CompareExchange(ref _downloads, new DownloadNews(this), null)

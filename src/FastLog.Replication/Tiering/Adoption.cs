@@ -45,7 +45,7 @@ internal sealed class Adoption(LedFolder led, RemoteLog remote, StoredPartition 
             .ConfigureAwait(false);
 
         // The disk has let go only of what was uploaded or deleted. Its epochs may be the only sign of old metadata.
-        var isOld = IsMetadataOld || led.Partition.Replica.IsEpochOutdated;
+        var isOld = IsMetadataOld || led.Replica.IsEpochOutdated;
         var found = (isOld && chain.Log.EndOffset > remote.EndOffset ? chain.Through(_localStart) : chain).Log;
         var (segments, isInConflict) = await ChooseAsync(found).ConfigureAwait(false);
         var end = segments is [.., var last] ? last.EndOffset : remote.EndOffset;
@@ -126,7 +126,7 @@ internal sealed class Adoption(LedFolder led, RemoteLog remote, StoredPartition 
 
     // A restart forgets that writes went on without the store, so their times count too.
     private Task<bool> MayHaveNewRecordsAsync(RemoteLog found) => led.Log.Disk.RunAsync(DiskClass.Replica, () =>
-        led.Partition.Replica.Probe?.WasPassedBy(_localEnd) == true
+        led.Replica.Probe?.WasPassedBy(_localEnd) == true
         || led.Log.MaxTimestampMs > found.Segments.Max(segment => (long?)segment.MaxTimestampMs));
 
     // Epochs repeat when the metadata goes back, so the last batch that both have is compared.
@@ -152,7 +152,7 @@ internal sealed class Adoption(LedFolder led, RemoteLog remote, StoredPartition 
 
         // A copy of a disk may end with records that were never committed, and that a later leader has replaced.
         // Without an unclean election since that leader, only such a copy can lead with them.
-        var isCopy = IsMetadataOld || led.Partition.Replica.Image.UncleanEpoch <= uploaded?.PartitionLeaderEpoch;
+        var isCopy = IsMetadataOld || led.Replica.Image.UncleanEpoch <= uploaded?.PartitionLeaderEpoch;
         return uploaded == own || (own?.PartitionLeaderEpoch < uploaded?.PartitionLeaderEpoch
             && _localEnd < found.EndOffset && isCopy && !await MayHaveNewRecordsAsync(found).ConfigureAwait(false));
     }
@@ -180,7 +180,7 @@ internal sealed class Adoption(LedFolder led, RemoteLog remote, StoredPartition 
             throw new IOException("records were appended to the log while the object store was being checked");
         }
 
-        var own = led.Partition.Replica is { IsEpochOutdated: true, Probe: { } probe } ? probe.EpochMax : -1;
+        var own = led.Replica is { IsEpochOutdated: true, Probe: { } probe } ? probe.EpochMax : -1;
         var used = found.Epochs.Select(entry => entry.Epoch).Append(stored.LeaderEpochMax).Append(own).Max();
         return used >= led.LeaderEpoch ? used + EpochMargin : _localEnd < end ? led.LeaderEpoch : -1;
     }

@@ -20,11 +20,14 @@ internal sealed record LedFolder(
     TieringContext Tiering, IUploadSource Partition, int LeaderEpoch, ObjectNames Names, CancellationToken End)
 {
     /// <summary>What the metadata says of it now; null when it was given up.</summary>
-    public RemoteLog? Remote => Partition.Replica.Remote is { } remote && remote.Folder == Names.Folder ? remote : null;
+    public RemoteLog? Remote => Replica.Remote is { } remote && remote.Folder == Names.Folder ? remote : null;
+
+    /// <summary>The local replica, which outlasts the epoch.</summary>
+    public required Replica Replica { get; init; }
 
     public IObjectStore Store => Tiering.Store;
 
-    public PartitionLog Log => Partition.Log;
+    public PartitionLog Log => Replica.Log;
 
     public StoreFaults Faults { get; } = new();
 
@@ -65,17 +68,17 @@ internal sealed record LedFolder(
         long startOffset = 0,
         int epochFloor = -1,
         IEnumerable<RemoteSegment>? fillings = null) => Tiering.RecordAsync(
-            RemoteRecords.Of(Partition.Replica.TopicId, Names.Folder, Names.Partition, startOffset, segments, epochs)
+            RemoteRecords.Of(Replica.TopicId, Names.Folder, Names.Partition, startOffset, segments, epochs)
                 .WithFillings(fillings ?? []),
             LeaderEpoch,
-            () => Remote is not { } remote || (Partition.Replica.Image.LeaderEpoch > epochFloor
+            () => Remote is not { } remote || (Replica.Image.LeaderEpoch > epochFloor
                 && remote.StartOffset >= startOffset && segments.All(one => one.EndOffset <= remote.EndOffset)),
             epochFloor,
             End);
 
     /// <summary>Has the controller put segments in place of gaps, or gaps in place of segments.</summary>
     public Task FillAsync(IReadOnlyList<RemoteSegment> segments, IEnumerable<EpochEntry> epochs) => Tiering.RecordAsync(
-        RemoteRecords.Of(Partition.Replica.TopicId, Names.Folder, Names.Partition, startOffset: 0, [], epochs)
+        RemoteRecords.Of(Replica.TopicId, Names.Folder, Names.Partition, startOffset: 0, [], epochs)
             .WithFillings(segments),
         LeaderEpoch,
         () => Remote is not { } remote

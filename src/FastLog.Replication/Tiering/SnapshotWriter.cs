@@ -19,6 +19,7 @@ internal sealed class SnapshotWriter : IDisposable
 
     private readonly TieringContext _tiering;
     private readonly IUploadSource _partition;
+    private readonly Replica _replica;
     private readonly int _leaderEpoch;
     private readonly string _prefix;
     private readonly CancellationTokenSource _ended;
@@ -31,13 +32,14 @@ internal sealed class SnapshotWriter : IDisposable
     private bool _hasLeftovers;
 
     public SnapshotWriter(
-        TieringContext tiering, IUploadSource partition, RemoteFolder folder, CancellationToken stopping)
+        TieringContext tiering, IUploadSource partition, Replica replica, RemoteFolder folder,
+        CancellationToken stopping)
     {
-        (_tiering, _partition, _leaderEpoch) = (tiering, partition, partition.LeaderEpoch);
-        _prefix = new ObjectNames(folder, partition.Replica.Index).Prefix;
+        (_tiering, _partition, _replica, _leaderEpoch) = (tiering, partition, replica, partition.LeaderEpoch);
+        _prefix = new ObjectNames(folder, replica.Index).Prefix;
         _ended = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         _end = _ended.Token;
-        _chore = new Chore($"Writing the snapshot of {partition}", StepAsync, _end) { Log = partition.Log };
+        _chore = new Chore($"Writing the snapshot of {partition}", StepAsync, _end) { Log = replica.Log };
     }
 
     public string? Problem => _chore.Problem;
@@ -45,14 +47,14 @@ internal sealed class SnapshotWriter : IDisposable
     private long NowMs => _tiering.Context.NowMs;
 
     // Offsets and schemas are small, and must not wait behind segments, in a pool or for the quota.
-    private bool IsUrgent => SnapshotTopics.IsState(_partition.Replica.Topic);
+    private bool IsUrgent => SnapshotTopics.IsState(_replica.Topic);
 
     // Uploaded records are of no use without their schemas.
-    private long PauseMs => _partition.Replica.Topic == InternalTopics.Schemas ? 0 : _tiering.Config.TaskIntervalMs;
+    private long PauseMs => _replica.Topic == InternalTopics.Schemas ? 0 : _tiering.Config.TaskIntervalMs;
 
     // The positions that groups have now are worth more than those that the log has lost.
     private bool HoldsPositions =>
-        _partition.Replica.Topic is InternalTopics.ConsumerOffsets or InternalTopics.ShareGroupState;
+        _replica.Topic is InternalTopics.ConsumerOffsets or InternalTopics.ShareGroupState;
 
     private bool IsCheckDue => NowMs - Volatile.Read(ref _checkedMs) >= _tiering.Options.SweepPeriodMs;
 
@@ -101,9 +103,9 @@ internal sealed class SnapshotWriter : IDisposable
         }
 
         Volatile.Write(ref _checkedMs, NowMs);
-        if (chain.Missing is null && _partition.Replica.Image.UncleanEpoch <= last!.Epoch && IsCurrent(last))
+        if (chain.Missing is null && _replica.Image.UncleanEpoch <= last!.Epoch && IsCurrent(last))
         {
-            if (last.EndOffset > _partition.Log.LogEndOffset)
+            if (last.EndOffset > _replica.Log.LogEndOffset)
             {
                 throw LastCopy(last);
             }
@@ -123,7 +125,7 @@ internal sealed class SnapshotWriter : IDisposable
 
     // A mirror has taken the topic over since, and the replicas have kept what it cut.
     private bool IsCutOnPurpose(SnapshotPart last) =>
-        last.Epoch < _partition.Replica.Mirror?.Find(_partition.Replica.Index)?.CutEpoch;
+        last.Epoch < _replica.Mirror?.Find(_replica.Index)?.CutEpoch;
 
     private IOException LastCopy(SnapshotPart last) => new(
         $"the object store has records before offset {last.EndOffset} that this log has lost; to continue without "
@@ -132,10 +134,10 @@ internal sealed class SnapshotWriter : IDisposable
     // A log that has lost its end grows again, so the snapshot's last batch is compared too.
     private async Task<bool> HasLostRecordsAsync(SnapshotChain chain)
     {
-        var hasLost = chain.Parts[^1].EndOffset > _partition.Log.LogEndOffset;
+        var hasLost = chain.Parts[^1].EndOffset > _replica.Log.LogEndOffset;
         if (!hasLost && await ReadLastBatchAsync(chain).ConfigureAwait(false) is { } saved)
         {
-            hasLost = await _partition.Log.Disk
+            hasLost = await _replica.Log.Disk
                 .RunAsync(DiskClass.Maintenance, () => CommittedBatches.HasReplaced(_partition, saved))
                 .ConfigureAwait(false);
         }
@@ -168,13 +170,13 @@ internal sealed class SnapshotWriter : IDisposable
     /// <returns>The part, if it was the last one.</returns>
     private async Task<SnapshotPart?> WritePartAsync(Snapshot own)
     {
-        own.NoteCleaner(_partition, NowMs);
+        own.NoteCleaner(_replica, NowMs);
         var partBytes = _tiering.Options.ChunkBytes;
         var target = own.TargetOffset ??= _partition.LastStableOffset;
-        var (bytes, end) = await _partition.Log.Disk
+        var (bytes, end) = await _replica.Log.Disk
             .RunAsync(DiskClass.Maintenance, () => CommittedBatches.Read(_partition, own.EndOffset, target, partBytes))
             .ConfigureAwait(false);
-        if (own.IsOutdatedBy(_partition, NowMs))
+        if (own.IsOutdatedBy(_replica, _partition.Settings.DeleteRetentionMs, NowMs))
         {
             (_own, _hasLeftovers) = (new Snapshot(own.Epoch, own.Generation + 1), true);
             return null;
@@ -249,17 +251,17 @@ internal sealed class SnapshotWriter : IDisposable
         /// <summary>Where the next last part is due, however fast the log grows meanwhile.</summary>
         public long? TargetOffset { get; set; }
 
-        public void NoteCleaner(IUploadSource partition, long nowMs)
+        public void NoteCleaner(Replica replica, long nowMs)
         {
-            var cleaned = partition.Log.Compaction.CleanedOffset;
+            var cleaned = replica.Log.Compaction.CleanedOffset;
             _safe = Parts.Count == 0 || cleaned <= EndOffset ? (cleaned, nowMs) : _safe;
         }
 
         /// <summary>Whether compaction has halved the log, or may have removed a tombstone that is not copied yet while
         /// the value before it is. A tombstone stays for delete.retention.ms after that value has gone.</summary>
-        public bool IsOutdatedBy(IUploadSource partition, long nowMs) =>
-            (Last is not null && SizeInBytes > 2 * partition.Log.SizeInBytes)
-            || (partition.Log.Compaction.CleanedOffset > Math.Max(EndOffset, _safe.CleanedOffset)
-                && nowMs - _safe.AtMs >= partition.Settings.DeleteRetentionMs / 2);
+        public bool IsOutdatedBy(Replica replica, long tombstonesKeptMs, long nowMs) =>
+            (Last is not null && SizeInBytes > 2 * replica.Log.SizeInBytes)
+            || (replica.Log.Compaction.CleanedOffset > Math.Max(EndOffset, _safe.CleanedOffset)
+                && nowMs - _safe.AtMs >= tombstonesKeptMs / 2);
     }
 }

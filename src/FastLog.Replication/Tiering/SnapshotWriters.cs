@@ -28,7 +28,7 @@ internal sealed class SnapshotWriters(TieringContext tiering, ReplicaRegistry re
 
             if (folder is not null && leading is not null)
             {
-                _writers.GetOrAdd(replica, _ => new SnapshotWriter(tiering, leading, folder, stopping)).Look();
+                _writers.GetOrAdd(replica, _ => new SnapshotWriter(tiering, leading, replica, folder, stopping)).Look();
             }
         }
 

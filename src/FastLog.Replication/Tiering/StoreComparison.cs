@@ -161,7 +161,7 @@ internal sealed class StoreComparison
 
     private async Task<bool> AdoptAsync(RemoteLog remote, StoredPartition stored)
     {
-        var replica = _led.Partition.Replica;
+        var replica = _led.Replica;
         if (stored.EndOffset > remote.EndOffset || stored.MarkedStart > remote.StartOffset || replica.IsEpochOutdated
             || stored.LeaderEpochMax >= _led.LeaderEpoch || _led.Log.LogEndOffset < remote.EndOffset)
         {

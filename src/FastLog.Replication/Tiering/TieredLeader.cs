@@ -71,12 +71,12 @@ internal sealed class TieredLeader
     /// <summary>Begins what is due for the segments. One caller at a time, on a thread of their disk.</summary>
     public void LookAtSegments(RemoteLog remote)
     {
-        _partition.Log.Gathering.NoteUploads();
-        var waiting = _partition.Log.Ranges.From(remote.EndOffset);
+        _led.Log.Gathering.NoteUploads();
+        var waiting = _led.Log.Ranges.From(remote.EndOffset);
         _backlog.Note(_tiering.Ownership.IsReadOnly ? [] : waiting, _partition.Settings);
         _tiering.Copiers.Offer(_upload, Comparison.IsPassed && Uploadable(waiting).Any());
         var start = Math.Max(StartAfterRetention(remote, waiting, ExpiredBeforeMs), StartAfterDeletion(remote));
-        _tiering.Trimmers.Offer(_trim, !_partition.Replica.AwaitsStore && start > remote.StartOffset);
+        _tiering.Trimmers.Offer(_trim, !_led.Replica.AwaitsStore && start > remote.StartOffset);
         _tiering.Trimmers.Offer(
             _roll, _backlog.IsRollDue(waiting, _partition.Settings, _tiering.Config.TaskIntervalMs));
     }
@@ -85,11 +85,11 @@ internal sealed class TieredLeader
 
     private IEnumerable<SegmentRange> Uploadable(List<SegmentRange> waiting) => waiting.TakeWhile(range =>
         !range.IsActive && range.EndOffset <= _partition.LastStableOffset && !_partition.Settings.IsRemoteCopyDisabled
-        && _partition.Replica.UnfinishedDeletionEnd < 0);
+        && _led.Replica.UnfinishedDeletionEnd < 0);
 
     // Without tiering this leader's start would be the partition's too. An open probe may yet close the gap.
     private long StartAfterDeletion(RemoteLog remote) =>
-        _partition.Replica.MayAdopt(remote.EndOffset) ? -1 : _partition.Replica.UnfinishedDeletionEnd;
+        _led.Replica.MayAdopt(remote.EndOffset) ? -1 : _led.Replica.UnfinishedDeletionEnd;
 
     private long StartAfterRetention(RemoteLog remote, List<SegmentRange> waiting, long expiredBeforeMs) =>
         RemoteRules.StartAfterRetention(
@@ -101,7 +101,7 @@ internal sealed class TieredLeader
 
     private async Task<bool> RollAsync()
     {
-        await _partition.Log.Disk.RunAsync(DiskClass.Maintenance, _partition.Log.Roll).ConfigureAwait(false);
+        await _led.Log.Disk.RunAsync(DiskClass.Maintenance, _led.Log.Roll).ConfigureAwait(false);
         return false;
     }
 

@@ -55,8 +55,12 @@ internal sealed class TieredReplica : IDisposable
         _drop = new Chore($"Deleting local segments of {replica}", DropAsync, _end) { Log = replica.Log };
         Leader = _leading is null
             ? null
-            : new TieredLeader(
-                new(tiering, _leading, _leaderEpoch, Names, _end) { GivenUp = _givenUp, Damaged = _damaged });
+            : new TieredLeader(new(tiering, _leading, _leaderEpoch, Names, _end)
+            {
+                Replica = replica,
+                GivenUp = _givenUp,
+                Damaged = _damaged,
+            });
     }
 
     /// <summary>What it does beyond that as the leader; null for a follower.</summary>

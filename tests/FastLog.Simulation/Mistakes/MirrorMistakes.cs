@@ -42,7 +42,7 @@ internal sealed class WriteBeforeSwitch : MirrorMistake
 {
     protected override void OnSwitching(MirroredPartition mirrored)
     {
-        var log = mirrored.Partition.Log;
+        var log = mirrored.Replica.Log;
         _ = log.Writes.RunAsync(DiskClass.Commit, () =>
         {
             using var gate = mirrored.Gate.Enter();
