@@ -1,4 +1,5 @@
 using FastLog.Storage;
+using FastLog.Storage.Directories;
 
 namespace FastLog.Cluster.Capacity;
 
@@ -27,8 +28,8 @@ internal sealed record CapacityWindow(NodeSample Before, NodeSample After)
 
     public double Rate(double before, double after) => Math.Max(0, after - before) / Seconds;
 
-    public double Rate(string directory, Func<DirectorySample, double> read) =>
-        Rate(read(EarlierOf(directory)), read(After.Directories[directory]));
+    public double Rate(string directory, Func<DirectoryLoad, double> read) =>
+        Rate(read(EarlierOf(directory).Load), read(After.Directories[directory].Load));
 
     /// <summary>One entry for each partition, under the name of its topic.</summary>
     public IEnumerable<(string Name, Work Work)> AppendedTo(string directory) =>

@@ -1,3 +1,5 @@
+using FastLog.Storage.Directories;
+
 namespace FastLog.Cluster.Capacity;
 
 /// <summary>
@@ -36,9 +38,6 @@ internal readonly record struct CpuDemand(double GrowingCores, double GroupedCor
     public double LoadOn(double cores) =>
         Math.Min(1, GrowingCores / (cores - Math.Min(GroupedCores, GroupedShareAtPeak * cores)));
 
-    private static double CommitsNs(DirectorySample directory)
-    {
-        var commits = directory.Journal + directory.Files;
-        return (commits.RoundsCount * RoundNs) + (commits.LogsCount * CommittedLogNs);
-    }
+    private static double CommitsNs(DirectoryLoad load) =>
+        (load.RoundsCount * RoundNs) + (load.LogsCount * CommittedLogNs);
 }

@@ -32,8 +32,7 @@ internal static class CpuResources
         // includes the compiler's waits for a core: about half of the time when the cores are full.
         var compiling = window.Rate(before.CompilingSeconds, after.CompilingSeconds) / (1 + busy);
         var demand = CpuDemand.Of(window, Math.Max(used / 2, used - compiling));
-        var rounds = window.After.Directories.Keys
-            .Sum(path => window.Rate(path, one => (one.Journal + one.Files).RoundsCount));
+        var rounds = window.After.Directories.Keys.Sum(path => window.Rate(path, one => one.RoundsCount));
         var detail = Invariant($"{used:0.00} of the {limit:0.00} cores that {source}; {rounds:0} commits/s");
         return new(Resource.Cores, "", busy, demand.LoadOn(limit), detail)
         {

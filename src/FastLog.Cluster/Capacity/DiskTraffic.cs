@@ -42,8 +42,8 @@ internal sealed record DiskTraffic(string Name, DiskDemand Demand)
         var own = paths.FindAll(all.ContainsKey);
         var journaled = all.Keys.Where(path => all[path].JournalPath is { } at && paths.Contains(at)).ToList();
         var appended = Work.Sum(own.SelectMany(window.AppendedTo).Select(topic => topic.Work));
-        var committedBytes = own.Sum(path => window.Rate(path, one => (one.Journal + one.Files).SizeInBytes));
-        var commitsCount = own.Sum(path => window.Rate(path, one => (one.Journal + one.Files).LogsCount));
+        var committedBytes = own.Sum(path => window.Rate(path, one => one.CommittedBytes));
+        var commitsCount = own.Sum(path => window.Rate(path, one => one.LogsCount));
         var demand = new DiskDemand(
             committedBytes,
             commitsCount > 0 ? committedBytes / commitsCount : 0,
@@ -53,13 +53,14 @@ internal sealed record DiskTraffic(string Name, DiskDemand Demand)
         return new DiskTraffic(name, demand)
         {
             Device = RatesOfDevice(window, paths[0]),
-            ConfiguredLimit = own.Exists(path => all[path].ContradictsSettings) ? default : window.After.DiskLimit,
+            ConfiguredLimit =
+                own.Exists(path => all[path].Load.ContradictsSettings) ? default : window.After.DiskLimit,
             LearnedLimit = own.Select(path => all[path].LearnedLimit).DefaultIfEmpty().MaxBy(limit => limit.Bytes),
-            IsAlwaysCommitting = commitsCount > 0 && own.Exists(path => all[path].BusyShare >= SaturatedShareMin),
+            IsAlwaysCommitting = commitsCount > 0 && own.Exists(path => all[path].Load.BusyShare >= SaturatedShareMin),
             BatchBytes = appended.BatchBytes,
             IsSaturated = own.Exists(path => window.Rate(path, one => one.SaturatedSeconds) >= SaturatedShareMin
                 && window.Rate(path, one => one.Journal.RoundsCount) <= SaturatedRoundsMax
-                && window.Rate(path, one => one.Files.RoundsCount) <= SaturatedRoundsMax),
+                && window.Rate(path, one => one.Segments.RoundsCount) <= SaturatedRoundsMax),
         };
     }
 

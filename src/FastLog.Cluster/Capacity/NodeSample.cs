@@ -1,5 +1,5 @@
 using FastLog.Storage;
-using FastLog.Storage.Flushing;
+using FastLog.Storage.Directories;
 
 namespace FastLog.Cluster.Capacity;
 
@@ -46,44 +46,24 @@ internal sealed record NodeSample(double AtSeconds)
             node.Config.CommitJournalBytes > 0 && directory.JournalFailure is null
                 ? directory.JournalFolder ?? directory.DirectoryPath
                 : null,
-            directory.Flusher.Journal,
-            directory.Flusher.Files,
-            directory.CommitLoad.SaturatedSeconds,
+            directory.ReadLoad(),
             directory.Logs.Where(log => log.Totals.Batches > 0 && !log.Partition.IsMetadata)
                 .AggregateBy(
                     log => log.Partition,
                     default(Work),
                     (sum, log) => sum + new Work(log.Totals.Bytes, log.Totals.Batches))
-                .ToDictionary())
-        {
-            LearnedLimit = new(directory.Disk.Device.Limit.Bytes, directory.Disk.Device.Limit.Requests),
-            BusyShare = directory.CommitLoad.BusyShare,
-            ContradictsSettings = directory.DiskLimit.ContradictsSettings,
-        };
+                .ToDictionary());
     }
 }
 
 /// <summary>The counters of a log directory.</summary>
 /// <param name="JournalPath">The directory that has its journal; null without a journal.</param>
-/// <param name="Journal">What was committed through the journal.</param>
-/// <param name="Files">What was committed straight in the segments.</param>
-/// <param name="SaturatedSeconds">For how long commits have queued for the device.</param>
+/// <param name="Load">Its commits and its device.</param>
 /// <param name="Appended">What was appended to each partition, as a leader and as a follower.</param>
 internal sealed record DirectorySample(
-    string? JournalPath,
-    CommitTally Journal,
-    CommitTally Files,
-    double SaturatedSeconds,
-    Dictionary<TopicPartition, Work> Appended)
+    string? JournalPath, DirectoryLoad Load, Dictionary<TopicPartition, Work> Appended)
 {
-    /// <summary>What its device can do in a second, as the plan of its commits takes it.</summary>
-    public DiskAmount LearnedLimit { get; init; }
-
-    /// <summary>Whether the device was measured to do much more or less than the configuration says.</summary>
-    public bool ContradictsSettings { get; init; }
-
-    /// <summary>The share of the recent time in which a commit was under way.</summary>
-    public double BusyShare { get; init; }
+    public DiskAmount LearnedLimit => new(Load.Limit.Bytes, Load.Limit.Requests);
 }
 
 /// <summary>Connections that agree in these three count as one client.</summary>

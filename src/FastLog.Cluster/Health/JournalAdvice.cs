@@ -1,5 +1,5 @@
-using FastLog.Platform.Sharing;
 using FastLog.Storage;
+using FastLog.Storage.Directories;
 
 namespace FastLog.Cluster.Health;
 
@@ -11,10 +11,10 @@ internal static class JournalAdvice
 
     /// <summary>By how many percent; 0 when the journal lies elsewhere already, or would gain little there.</summary>
     public static int GainPercentOf(LogDirectory directory) =>
-        directory.JournalFolder is null ? GainPercentOf(directory.CommitLoad) : 0;
+        directory.JournalFolder is null ? GainPercentOf(directory.ReadLoad()) : 0;
 
     /// <summary>The bytes that the journal takes now would be free for records. Rounded to tens.</summary>
-    public static int GainPercentOf(CommitLoad load) =>
+    public static int GainPercentOf(DirectoryLoad load) =>
         load is { SaturatedShare: >= SaturatedShareMin, JournalShare: >= JournalShareMin and < 1 and var share }
             ? 10 * (int)Math.Round(10 * share / (1 - share))
             : 0;

@@ -126,8 +126,7 @@ internal sealed class NodeMaintenance(
     {
         foreach (var directory in directories)
         {
-            directory.DiskLimit.Configure(new(config.DiskBytesPerSecond, config.DiskIops));
-            directory.Disk.Device.BoundLatency(config.FlushLatencyMsMax);
+            directory.ConfigureDisk(new(config.DiskBytesPerSecond, config.DiskIops), config.FlushLatencyMsMax);
         }
     }
 

@@ -166,6 +166,16 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     /// <summary>The folder of log.flush.journal.dir that was in use at the start; null for none.</summary>
     internal string? JournalFolder { get; private set; }
 
+    /// <summary>Takes a snapshot, without waiting for the disk.</summary>
+    internal DirectoryLoad ReadLoad() => DirectoryLoad.Read(_flusher, Disk.Device, DiskLimit);
+
+    /// <summary>Takes what the settings say of the disk, without waiting for it.</summary>
+    internal void ConfigureDisk(DiskLimit limit, int latencyMsMax)
+    {
+        DiskLimit.Configure(limit);
+        Disk.Device.BoundLatency(latencyMsMax);
+    }
+
     /// <summary>Whether the file of a journal that is needed has gone from its folder.</summary>
     /// <exception cref="DiskException">A device does not say.</exception>
     internal bool HasLostJournalFile() =>

@@ -1,4 +1,5 @@
 using FastLog.Cluster.Capacity;
+using FastLog.Storage.Directories;
 
 namespace FastLog.Cluster.Tests.Capacity;
 
@@ -39,6 +40,13 @@ internal sealed record SteadyLoad(
             [3] = (Resource.CommitPath, Commits * seconds),
         };
         var device = new DeviceSample("sda", new(2 * bytes, 400 * seconds), new(ReadBytes * seconds, 0), seconds);
+        var load = new DirectoryLoad
+        {
+            Journal = new((long)(Rounds * seconds), (long)(CommittedLogs * seconds ?? batches), (long)bytes),
+            SaturatedSeconds = IsSaturated ? seconds : 0,
+            Limit = new(Learned.Bytes, Learned.Operations),
+            BusyShare = BusyShare,
+        };
         return new NodeSample(seconds)
         {
             Host = new(
@@ -46,19 +54,7 @@ internal sealed record SteadyLoad(
                     Cores * seconds, Compiling * seconds, (4 - Cores - OthersCores) * seconds, 4, QuotaCores, threads),
                 new Dictionary<string, DeviceSample> { ["/data"] = device with { WriteLimit = OfCgroup } }),
             DiskLimit = Configured,
-            Directories =
-            {
-                ["/data"] = new(
-                    JournalPath,
-                    new((long)(Rounds * seconds), (long)(CommittedLogs * seconds ?? batches), (long)bytes),
-                    default,
-                    IsSaturated ? seconds : 0,
-                    new() { [new("t", 0)] = new(bytes, batches) })
-                {
-                    LearnedLimit = Learned,
-                    BusyShare = BusyShare,
-                },
-            },
+            Directories = { ["/data"] = new(JournalPath, load, new() { [new("t", 0)] = new(bytes, batches) }) },
             Fetched = { [new("t", 0)] = new(0, 0, FetchedBytes * seconds) },
             Connections =
             {

@@ -1,8 +1,8 @@
 using FastLog.Cluster.Failover;
 using FastLog.Cluster.Health;
-using FastLog.Platform.Sharing;
 using FastLog.Protocol;
 using FastLog.Storage;
+using FastLog.Storage.Directories;
 
 namespace FastLog.Cluster.Tests.Node;
 
@@ -91,7 +91,8 @@ public sealed class JournalVolumeTests
     [InlineData(0.2, 0.5, 0)]
     public void A_volume_is_advised_for_a_saturated_disk_with_much_journal(double saturated, double share, int gain)
     {
-        var percent = JournalAdvice.GainPercentOf(new CommitLoad(1, saturated, share, null, 0));
+        var percent = JournalAdvice.GainPercentOf(
+            new DirectoryLoad { SaturatedShare = saturated, JournalShare = share });
 
         Assert.Equal(gain, percent);
         Assert.Equal(gain > 0, JournalAdvice.Check("/a", percent).Any(check => check.Status == HealthStatus.Ok));

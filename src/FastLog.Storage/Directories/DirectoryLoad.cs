@@ -1,0 +1,63 @@
+using FastLog.Platform.Sharing;
+using FastLog.Storage.Flushing;
+
+namespace FastLog.Storage.Directories;
+
+/// <summary>A snapshot of the load on a log directory. Its totals count from the directory's opening.</summary>
+internal sealed record DirectoryLoad
+{
+    /// <summary>The steps that commit through the journal.</summary>
+    public Steps Journal { get; init; }
+
+    /// <summary>The steps that commit straight in the segments.</summary>
+    public Steps Segments { get; init; }
+
+    public long RoundsCount => Journal.RoundsCount + Segments.RoundsCount;
+
+    public long LogsCount => Journal.LogsCount + Segments.LogsCount;
+
+    public long CommittedBytes => Journal.SizeInBytes + Segments.SizeInBytes;
+
+    /// <inheritdoc cref="CommitLoad.BusyShare"/>
+    public double BusyShare { get; init; }
+
+    /// <inheritdoc cref="CommitLoad.SaturatedShare"/>
+    public double SaturatedShare { get; init; }
+
+    /// <inheritdoc cref="CommitLoad.SaturatedSeconds"/>
+    public double SaturatedSeconds { get; init; }
+
+    /// <inheritdoc cref="CommitLoad.JournalShare"/>
+    public double JournalShare { get; init; }
+
+    /// <summary>What the device can do in a second, as the plan of the commits takes it.</summary>
+    public DiskLimit Limit { get; init; }
+
+    /// <inheritdoc cref="KnownDiskLimit.ContradictsSettings"/>
+    public bool ContradictsSettings { get; init; }
+
+    internal static DirectoryLoad Read(GroupCommitFlusher flusher, DiskDevice device, KnownDiskLimit limit)
+    {
+        var commits = device.CommitLoad;
+        return new()
+        {
+            Journal = StepsOf(flusher.Journal),
+            Segments = StepsOf(flusher.Files),
+            BusyShare = commits.BusyShare,
+            SaturatedShare = commits.SaturatedShare,
+            SaturatedSeconds = commits.SaturatedSeconds,
+            JournalShare = commits.JournalShare,
+            Limit = device.Limit,
+            ContradictsSettings = limit.ContradictsSettings,
+        };
+    }
+
+    private static Steps StepsOf(CommitTally tally) =>
+        new(tally.RoundsCount, tally.LogsCount, tally.SizeInBytes);
+
+    /// <summary>The totals of one kind of step.</summary>
+    /// <param name="RoundsCount">The steps that have committed something.</param>
+    /// <param name="LogsCount">The logs that they have committed.</param>
+    /// <param name="SizeInBytes">The bytes of those commits.</param>
+    public readonly record struct Steps(long RoundsCount, long LogsCount, long SizeInBytes);
+}
