@@ -41,7 +41,7 @@ internal sealed class CapacityService
         figures.Bytes = report.Seconds > 0 ? report.BytesPerSecond : Unknown;
         figures.PeakBytes = report.PeakBytesPerSecond ?? Unknown;
         figures.Advice.AddRange(report.Advice);
-        figures.Resources.AddRange(report.Resources.Select(resource => new ResourceFigures
+        figures.Resources.AddRange(report.Resources.Concat(report.Steps).Select(resource => new ResourceFigures
         {
             Kind = resource.Kind,
             Name = resource.Name,

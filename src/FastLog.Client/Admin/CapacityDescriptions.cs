@@ -31,8 +31,10 @@ public sealed record BrokerCapacity(int BrokerId, string Summary)
 }
 
 /// <summary>Something that can limit a broker. Null means unknown.</summary>
-/// <param name="Kind">disk-bytes, disk-iops, disk, cores, commit-path, socket-threads or replication.</param>
-/// <param name="Device">The disk's device, or its directory if the device is unknown; null for other kinds.</param>
+/// <param name="Kind">disk-bytes, disk-iops, disk, cores, commit-path, socket-threads, replication, journal-step or
+/// segment-step.</param>
+/// <param name="Device">The disk's device, or its directory if the device is unknown; the log directory of a step; null
+/// for other kinds.</param>
 /// <param name="Busy">The share that is in use now, from 0 to 1.</param>
 /// <param name="Load">The present traffic as an estimated share of the most that this resource allows.</param>
 /// <param name="Detail">The measured figures, in words.</param>

@@ -18,6 +18,9 @@ internal sealed record CapacityReport(double Seconds, string Summary)
 
     public IReadOnlyList<Resource> Resources { get; init; } = [];
 
+    /// <summary>The serial steps of the log directories. They have no part in the verdict.</summary>
+    public IReadOnlyList<Resource> Steps { get; init; } = [];
+
     /// <summary>The resource that is nearest to its limit, of those whose limit is known.</summary>
     public Resource? Nearest { get; init; }
 
@@ -52,6 +55,7 @@ internal sealed record CapacityReport(double Seconds, string Summary)
         var report = new CapacityReport(window.Seconds, "")
         {
             Resources = resources,
+            Steps = [.. SerialSteps.AllIn(window)],
 
             // A full resource makes those after it in the list look full too, so the first one counts.
             Nearest = resources.Where(one => one.Load >= LoadMin)

@@ -2,7 +2,7 @@ namespace FastLog.Cluster.Capacity;
 
 /// <summary>Something that can limit a broker.</summary>
 /// <param name="Kind">One of the constants below.</param>
-/// <param name="Name">The device, for the kinds of a disk; otherwise empty.</param>
+/// <param name="Name">The device, for the kinds of a disk; the log directory, for a step; otherwise empty.</param>
 /// <param name="Busy">The share that is in use now, from 0 to 1; null if unknown.</param>
 /// <param name="Load">The present traffic as a share of what this resource allows; null if unknown. It can lie far
 /// below <paramref name="Busy"/>, because group commits get cheaper as they grow.</param>
@@ -13,6 +13,8 @@ internal sealed record Resource(string Kind, string Name, double? Busy, double? 
     public const string DiskBytes = "disk-bytes";
     public const string DiskIops = "disk-iops";
     public const string CommitPath = "commit-path";
+    public const string JournalStep = "journal-step";
+    public const string SegmentStep = "segment-step";
     public const string Replication = "replication";
     public const string SocketThreads = "socket-threads";
     public const string Cores = "cores";

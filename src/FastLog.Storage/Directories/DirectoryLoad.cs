@@ -9,7 +9,7 @@ internal sealed record DirectoryLoad
     /// <summary>The steps that commit through the journal.</summary>
     public Steps Journal { get; init; }
 
-    /// <summary>The steps that commit straight in the segments.</summary>
+    /// <summary>The steps that commit straight in the segments. Their time includes catching up.</summary>
     public Steps Segments { get; init; }
 
     public long RoundsCount => Journal.RoundsCount + Segments.RoundsCount;
@@ -41,8 +41,8 @@ internal sealed record DirectoryLoad
         var commits = device.CommitLoad;
         return new()
         {
-            Journal = StepsOf(flusher.Journal),
-            Segments = StepsOf(flusher.Files),
+            Journal = StepsOf(flusher.Journal, flusher.JournalTime),
+            Segments = StepsOf(flusher.Files, flusher.SegmentTime),
             BusyShare = commits.BusyShare,
             SaturatedShare = commits.SaturatedShare,
             SaturatedSeconds = commits.SaturatedSeconds,
@@ -52,12 +52,15 @@ internal sealed record DirectoryLoad
         };
     }
 
-    private static Steps StepsOf(CommitTally tally) =>
-        new(tally.RoundsCount, tally.LogsCount, tally.SizeInBytes);
+    private static Steps StepsOf(CommitTally tally, StepTime time) =>
+        new(tally.RoundsCount, tally.LogsCount, tally.SizeInBytes, time.CpuSeconds, time.ElapsedSeconds);
 
     /// <summary>The totals of one kind of step.</summary>
     /// <param name="RoundsCount">The steps that have committed something.</param>
     /// <param name="LogsCount">The logs that they have committed.</param>
     /// <param name="SizeInBytes">The bytes of those commits.</param>
-    public readonly record struct Steps(long RoundsCount, long LogsCount, long SizeInBytes);
+    /// <param name="CpuSeconds">The CPU time inside the steps; 0 where the system does not tell.</param>
+    /// <param name="ElapsedSeconds">The time in which at least one of them ran.</param>
+    public readonly record struct Steps(
+        long RoundsCount, long LogsCount, long SizeInBytes, double CpuSeconds = 0, double ElapsedSeconds = 0);
 }

@@ -23,6 +23,8 @@ internal sealed class GroupCommitFlusher
     private readonly CommitSchedule _schedule;
     private readonly SegmentStep _segmentStep;
     private readonly Runner[] _runners;
+    private readonly StepClock _journalClock;
+    private readonly StepClock _segmentClock;
 
     // The segment step serves one thread at a time. Once the runners have stopped, the schedule cannot see to that.
     private readonly Lock _segmentLock = new();
@@ -39,6 +41,7 @@ internal sealed class GroupCommitFlusher
         (_home, _resources, _batch, _onFailure) = (home, resources, batch, onFailure);
         _schedule = new CommitSchedule(resources.Options, journal, resources.Disk.Device);
         _segmentStep = new SegmentStep(home, batch);
+        (_journalClock, _segmentClock) = (new(resources.Time), new(resources.Time));
         _runners = [.. Enumerable.Range(0, RunnersCount)
             .Select(_ => new Runner(resources.Disk, new JournalStep(home, journal), Turn))];
     }
@@ -48,6 +51,10 @@ internal sealed class GroupCommitFlusher
 
     /// <summary>What was committed straight in the segments.</summary>
     public CommitTally Files => Locked(() => _files);
+
+    public StepTime JournalTime => Locked(_journalClock.Read);
+
+    public StepTime SegmentTime => Locked(_segmentClock.Read);
 
     /// <summary>Group commits so far.</summary>
     public long RoundsCount => (Journal + Files).RoundsCount;
@@ -296,6 +303,7 @@ internal sealed class GroupCommitFlusher
     private int RunStep(Runner runner, Work? asked)
     {
         var step = runner.Step;
+        int cpuWeight;
         IWorker? sleeper;
         lock (_gate)
         {
@@ -313,10 +321,12 @@ internal sealed class GroupCommitFlusher
 
             runner.IsAwake |= asked is null;
             StartClock(runner);
+            cpuWeight = ClockOf(step).Begin();
             sleeper = TakeSleeper();
         }
 
         sleeper?.Wake();
+        var cpuBefore = cpuWeight > 0 ? ThreadCpu.ReadSeconds() : 0;
         if (step.Commits.Count > 0)
         {
             _home.SyncNames();
@@ -331,7 +341,7 @@ internal sealed class GroupCommitFlusher
         }
 
         step.Finishes?.OnDone();
-        EndStep(runner, tally);
+        EndStep(runner, tally, cpuWeight > 0 ? cpuWeight * (ThreadCpu.ReadSeconds() - cpuBefore) : 0);
         return 0;
     }
 
@@ -347,11 +357,14 @@ internal sealed class GroupCommitFlusher
     private void StartClock(Runner runner) =>
         (runner.StartedAt, runner.MeasuredFrom) = (_resources.Time.GetTimestamp(), Metrics?.Begin() ?? 0);
 
-    private void EndStep(Runner runner, CommitTally tally)
+    private StepClock ClockOf(CommitStep step) => step.IsJournal ? _journalClock : _segmentClock;
+
+    private void EndStep(Runner runner, CommitTally tally, double cpuSeconds)
     {
         lock (_gate)
         {
             (runner.Step.IsJournal ? ref _journal : ref _files) += tally;
+            ClockOf(runner.Step).End(cpuSeconds);
 
             // A journal step that began early has waited for this one, which would make the disk look twice as slow.
             foreach (var other in _runners)

@@ -34,7 +34,7 @@ internal static class CapacityOutput
 
             WriteTable(
                 new TextTable().Text("RESOURCE").Text("DEVICE").Number("BUSY").Number("LOAD").Text("MEASURED"),
-                [.. broker.Resources.GroupBy(one => one.Device ?? one.Kind).Select(Tightest)],
+                [.. broker.Resources.GroupBy(RowOf).Select(Tightest)],
                 one => [one.Kind, one.Device, Percent(one.Busy), Percent(one.Load), one.Detail]);
             WriteTable(CostTable("TOPIC").Text("ADVICE"), broker.Topics, one => [.. Cells(one), one.Advice]);
             WriteTable(
@@ -57,6 +57,9 @@ internal static class CapacityOutput
             }
         }
     }
+
+    private static (string Kind, string? Device) RowOf(ResourceUse use) =>
+        (use.Kind is Resource.DiskBytes or Resource.DiskIops ? Resource.Disk : use.Kind, use.Device);
 
     // A disk has several limits. Its row is that of the nearest one, with the measurements of all.
     private static ResourceUse Tightest(IEnumerable<ResourceUse> limits) =>

@@ -48,6 +48,7 @@ public sealed class ClusterCapacityTests
         using var text = new StringWriter();
         CapacityOutput.Write(cluster, text);
         Assert.Matches(@"(?s)7( +unknown){3}\n.*open +50% .*1\.0 KiB.*the cluster has no broker 7", text.ToString());
+        Assert.Matches(@"-step +/\S+ +\d+% +unknown +[\d.]+ CPU s/GB, [\d.]+ elapsed s/GB", text.ToString());
 
         await DenyAsync(AclResourceType.Cluster, AclBinding.ClusterName);
         var refused = await Assert.ThrowsAsync<KafkaException>(ReadAsync);

@@ -25,4 +25,19 @@ public sealed class CapacityOutputTests
         Assert.Matches(@"MEASURED\n +disk-iops +vda +90% +80% +bytes \| operations \| records\n$", $"{shown}");
         Assert.Contains("12.3 KB/s", $"{shown}");
     }
+
+    [Fact]
+    public void The_steps_of_a_directory_have_their_own_rows()
+    {
+        string[] kinds = ["disk", "journal-step", "segment-step"];
+        var broker = new BrokerCapacity(1, "")
+        {
+            Resources = [.. kinds.Select(kind => new ResourceUse(kind, "/data", 0.5, null, ""))],
+        };
+        var shown = new StringWriter();
+
+        CapacityOutput.Write(new([broker]), shown);
+
+        Assert.All(kinds, kind => Assert.Matches($@"\n +{kind} +/data", $"{shown}"));
+    }
 }

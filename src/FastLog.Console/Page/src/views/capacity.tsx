@@ -39,7 +39,7 @@ const nameOf = (kind: string) => (kind in diskLimits ? `disk ${diskLimits[kind]}
 
 /** A disk has several limits. Its row is that of the nearest one, with the measurements of all. */
 function rowsOf(resources: Resource[]) {
-  const keyOf = ({ device, kind }: Resource) => device ?? kind;
+  const keyOf = ({ device, kind }: Resource) => `${kind in diskLimits ? "disk" : kind} ${device ?? ""}`;
   return [...new Set(resources.map(keyOf))].map((key) => {
     const limits = resources.filter((one) => keyOf(one) === key);
     const loadMax = Math.max(...limits.map(({ load }) => load ?? -1));
@@ -142,8 +142,8 @@ const Resources = ({ broker }: { broker: BrokerCapacity }) => (
           "Resource",
           (row) => (
             <span>
-              <b>{row.device ? "disk" : nameOf(row.kind)}</b> {row.device}
-              {row.device && (
+              <b>{row.kind in diskLimits ? "disk" : nameOf(row.kind)}</b> {row.device}
+              {row.kind in diskLimits && (
                 <small>{row.load === null ? "no limit is known yet" : `limited by its ${diskLimits[row.kind]}`}</small>
               )}
             </span>
