@@ -1,12 +1,9 @@
 using System.Diagnostics.Metrics;
-using FastLog.Broker.Fetching;
 using FastLog.Broker.Groups;
 using FastLog.Broker.KafkaNames;
 using FastLog.Broker.Listeners;
 using FastLog.Broker.Mirrors;
-using FastLog.Broker.Producers;
 using FastLog.Broker.Quotas;
-using FastLog.Broker.Requests;
 using FastLog.Broker.Shares;
 using FastLog.Broker.Telemetry;
 using FastLog.Broker.Transactions;
@@ -163,16 +160,3 @@ public sealed class BrokerMetrics : IDisposable
         return meter;
     }
 }
-
-/// <summary>Who counts what is done with requests.</summary>
-/// <param name="Errors">What they are answered with.</param>
-/// <param name="Produce">Those that append.</param>
-/// <param name="Fetch">Those that read.</param>
-/// <param name="Telemetry">Those that bring clients' metrics.</param>
-/// <param name="Quotas">Whose requests are slowed down.</param>
-internal sealed record RequestCounts(
-    RequestErrors Errors,
-    ProduceHandler Produce,
-    FetchHandler Fetch,
-    ClientMetricsReceiver Telemetry,
-    ClientQuotas Quotas);

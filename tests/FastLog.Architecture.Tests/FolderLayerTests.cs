@@ -18,7 +18,43 @@ public sealed class FolderLayerTests
     private const string Replication =
         "Rules < Context < Partitions < Following < Hosting < Mirroring Tiering < Repair < .";
 
+    private const string Cluster = "Balancing Events Node/Lifecycle Node/Network < Failover < Health Node Recovery"
+        + " < Capacity < . < KafkaNames";
+
+    private const string Broker = "Loggers < Requests Authentication Authorization Quotas Racks < Forwarding"
+        + " < Topics Delayed FetchSessions < Configs Fetching Replicas Telemetry < Coordinators"
+        + " < Schemas < Groups Shares Lag History < Producers Transactions < Streams"
+        + " < Listeners KafkaNames Mirrors Nodes < .";
+
+    // The only files that may use higher layers, each with the folders that it needs.
+    private static readonly Dictionary<string, string[]> Exceptions = new()
+    {
+        // A connection keeps the state of the features that serve it.
+        ["ConnectionState.cs"] = ["Delayed", "Producers"],
+        ["RequestDispatcher.cs"] = ["Producers"],
+
+        // It counts what a fetch has read.
+        ["TopicTraffic.cs"] = ["Delayed", "FetchSessions"],
+
+        // It makes the coordinators, whose handlers find them through it.
+        ["CoordinatorHost.cs"] = ["Groups", "Producers", "Shares", "Transactions"],
+
+        // It needs the version from which a produce names topics by id.
+        ["ProduceRefusals.cs"] = ["Producers"],
+
+        // The table of APIs has their rights.
+        ["ApiRights.cs"] = ["Listeners"],
+
+        // A change of a listener's settings is tried on that listener.
+        ["BrokerConfigGate.cs"] = ["Listeners"],
+
+        // It writes rates as the report on capacity does.
+        ["BacklogCheck.cs"] = ["Capacity"],
+    };
+
     [Theory]
+    [InlineData("FastLog.Cluster", Cluster)]
+    [InlineData("FastLog.Broker", Broker)]
     [InlineData("FastLog.Storage", Storage)]
     [InlineData("FastLog.Metadata", Metadata)]
     [InlineData("FastLog.Replication", Replication)]
@@ -50,11 +86,18 @@ public sealed class FolderLayerTests
         Assert.DoesNotContain(project.Module.Types, type =>
             type.Namespace.StartsWith("FastLog", StringComparison.Ordinal) && project.FileOf(type) is null);
 
+        // A feature's list of APIs lies beside its handlers, but is a part of the listeners' table.
+        string FolderOfUser(SourceFile file) =>
+            project.Name == "FastLog.Broker" && file.Name.EndsWith("Apis.cs", StringComparison.Ordinal)
+                ? "Listeners"
+                : folderOf[file];
+
         return
             from use in project.Uses
             let declaring = project.FileOf(use.Target)
             where use.File is not null && declaring is not null
-            where layerOf[folderOf[declaring]] > layerOf[folderOf[use.File!]]
+            where layerOf[folderOf[declaring]] > layerOf[FolderOfUser(use.File!)]
+            where !Exceptions.GetValueOrDefault(use.File!.Name, []).Contains(folderOf[declaring])
             select $"{Repository.Relative(use.File!.Path)} uses {use.TargetType.Name} of {folderOf[declaring]}";
     }
 }

@@ -7,7 +7,6 @@ using FastLog.Broker.Delayed;
 using FastLog.Broker.Fetching;
 using FastLog.Broker.Forwarding;
 using FastLog.Broker.History;
-using FastLog.Broker.KafkaNames;
 using FastLog.Broker.Lag;
 using FastLog.Broker.Loggers;
 using FastLog.Broker.Mirrors;

@@ -1,5 +1,4 @@
 using FastLog.Broker.Authorization;
-using FastLog.Broker.Lag;
 using FastLog.Broker.Listeners;
 using FastLog.Broker.Requests;
 using FastLog.Cluster.Health;

@@ -1,6 +1,5 @@
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Delayed;
-using FastLog.Broker.KafkaNames;
 using FastLog.Broker.Producers;
 using FastLog.Broker.Quotas;
 using FastLog.Broker.Racks;

@@ -1,7 +1,6 @@
 using System.Buffers;
 using FastLog.Broker.Authentication;
 using FastLog.Broker.Authorization;
-using FastLog.Broker.KafkaNames;
 using FastLog.Broker.Quotas;
 using FastLog.Broker.Racks;
 using FastLog.Network;

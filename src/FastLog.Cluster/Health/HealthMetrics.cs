@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using FastLog.Cluster.Failover;
 using FastLog.Platform.Sharing;
 using FastLog.Storage;
 

@@ -1,3 +1,4 @@
+using FastLog.Cluster.Failover;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Records;

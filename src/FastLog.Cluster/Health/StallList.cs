@@ -1,3 +1,4 @@
+using FastLog.Cluster.Failover;
 using FastLog.Platform;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;

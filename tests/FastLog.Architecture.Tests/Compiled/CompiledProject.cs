@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Mono.Cecil;
 
 namespace FastLog.Architecture.Tests.Compiled;
@@ -47,7 +48,8 @@ internal sealed class CompiledProject
         .Select(point => Path.GetFileName(point.Document.Url))
         .FirstOrDefault();
 
-    private static string NameOf(TypeDefinition type) => type.FullName.Split('`')[0];
+    // The compiler puts a file's name and hash before a type that is local to it.
+    private static string NameOf(TypeDefinition type) => Regex.Replace(type.FullName, @"<\w+>F[0-9A-F]+__|`.*", "");
 
     private static IEnumerable<string> FriendsOf(ModuleDefinition module) =>
         from attribute in module.Assembly.CustomAttributes

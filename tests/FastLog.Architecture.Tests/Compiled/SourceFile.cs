@@ -41,7 +41,7 @@ internal sealed partial class SourceFile(string path)
     private static partial Regex Namespace();
 
     [GeneratedRegex(
-        @"^(?:public|internal)[a-z ]* (?:class|struct|record|enum|interface|delegate .*?(?= \w+[<(])) (\w+)",
+        @"^(?:public|internal|file)[a-z ]* (?:class|struct|record|enum|interface|delegate .*?(?= \w+[<(])) (\w+)",
         RegexOptions.Multiline)]
     private static partial Regex Declaration();
 

@@ -1,5 +1,4 @@
 using FastLog.Cluster.Failover;
-using FastLog.Cluster.Health;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;

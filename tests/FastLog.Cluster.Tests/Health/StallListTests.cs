@@ -1,3 +1,4 @@
+using FastLog.Cluster.Failover;
 using FastLog.Cluster.Health;
 using FastLog.Platform;
 using Microsoft.Extensions.Logging;

@@ -5,7 +5,7 @@ using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Records;
 
-namespace FastLog.Broker.KafkaNames;
+namespace FastLog.Broker.Requests;
 
 /// <summary>What is counted of a topic. A request counts once for each of its partitions, as in Kafka.</summary>
 internal enum TrafficCount

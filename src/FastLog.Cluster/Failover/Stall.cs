@@ -1,7 +1,7 @@
 using System.Globalization;
 using FastLog.Platform;
 
-namespace FastLog.Cluster.Health;
+namespace FastLog.Cluster.Failover;
 
 /// <summary>A queue whose oldest work is overdue.</summary>
 /// <param name="NodeId">Its node.</param>

@@ -1,5 +1,5 @@
+using FastLog.Cluster.Failover;
 using FastLog.Cluster.Health;
-using FastLog.Cluster.Node;
 using FastLog.Cluster.Node.Network;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
@@ -10,7 +10,7 @@ using FastLog.Replication.Partitions;
 using FastLog.Security.Connecting;
 using Microsoft.Extensions.Logging;
 
-namespace FastLog.Cluster.Failover;
+namespace FastLog.Cluster.Node;
 
 /// <summary>Runs the <see cref="NodeWatch"/> of a real node, from the moment it has peers. It has a thread and
 /// connections of its own, so that pulses leave while the pool starves and the disk hangs.</summary>

@@ -1,4 +1,5 @@
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Lag;
 using FastLog.Broker.Listeners;
 using FastLog.Broker.Requests;
 using FastLog.Coordination;
@@ -7,7 +8,7 @@ using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security.Authorization;
 
-namespace FastLog.Broker.Lag;
+namespace FastLog.Broker.Nodes;
 
 /// <summary>Answers what one DescribeCluster asks about unread records, outlooks and rebalances.</summary>
 internal sealed class LagAnswers(ClientService broker, RequestContext context, DescribeClusterResponse response)
