@@ -2,8 +2,9 @@
 # Holds C# files to .editorconfig with `dotnet format`. Its warnings count in every file. Its suggestions (braces, var,
 # a blank line after a block), 120 columns and a namespace that follows the folder count in new files only.
 #
-#   ./tools/lint.sh [PROJECT...]          names what breaks a rule; exit code 1 when something does
-#   ./tools/lint.sh --mend [PROJECT...]   mends what the formatter can, then names the rest
+#   ./tools/lint.sh [PROJECT...]            names what breaks a rule; exit code 1 when something does
+#   ./tools/lint.sh --mend [PROJECT...]     mends what the formatter can, then names the rest
+#   ./tools/lint.sh --afresh [PROJECT...]   also reads the files that were clean before and have not changed
 #
 # PROJECT is a folder such as src/FastLog.Storage; the default is everything. It must have been built in Release.
 set -uo pipefail
@@ -20,21 +21,61 @@ export Features=run-nullable-analysis=never
 readonly rules_since=bf78679ad71efdcccc1ba885ba109364e21f0264
 # The code style rules that .editorconfig sets. Unnamed, all that the SDK suggests would run too.
 readonly rules=(IDE0007 IDE0011 IDE0040 IDE0065 IDE0161 IDE1006 IDE2003)
+# A line for each file that was clean. Only the rule for var looks beyond a file, at the types that others return.
+readonly clean_list=artifacts/lint-clean.txt
+# The formatter compares each file with each name, so many files are better named by their folders.
+readonly named_files_max=200
 
-mends=false
-[ "${1:-}" = --mend ] && mends=true && shift
+mode=check
+[[ ${1:-} =~ ^--(mend|afresh)$ ]] && mode=${1#--} && shift
 mapfile -t folders < <(realpath --relative-to=. "${@:-.}")
 workspace=FastLog.sln
 only=()
-if [ "${folders[*]}" != . ]; then
-  # The formatter loads one workspace, so a solution filter names the projects.
-  mkdir -p artifacts
-  workspace=$(mktemp artifacts/lint-XXXXXX.slnf)
-  trap 'rm "$workspace"' EXIT
-  projects=$(for folder in "${folders[@]}"; do printf '"%s",' "$folder"/*.csproj; done)
+mkdir -p artifacts
+touch "$clean_list"
+filter=$(mktemp artifacts/lint-XXXXXX.slnf)
+trap 'rm "$filter"' EXIT
+
+# The formatter loads one workspace, so a solution filter names the projects in these folders.
+load_only() {
+  local folder projects
+  workspace=$filter
+  projects=$(for folder in "$@"; do printf '"%s",' "$folder"/*.csproj; done)
   echo "{ \"solution\": { \"path\": \"../FastLog.sln\", \"projects\": [${projects%,}] } }" >"$workspace"
-  only=(--include "${folders[@]/%//}")
-fi
+}
+
+# A line for each file: the hash of the rules, whether the file is new, the hash of its content, and its path.
+fingerprints() {
+  local setup folder
+  setup=$({
+    dotnet --version
+    cat tools/lint.sh FastLog.sln
+    find_files . .editorconfig '*.props' '*.targets' | xargs -d '\n' cat
+  } | sha256sum)
+  for folder in "${folders[@]}"; do find_files "$folder" '*.cs'; done | xargs -rd '\n' sha256sum |
+    awk -v setup="${setup:0:16}" '
+      FILENAME == ARGV[1] { new[$0]; next }
+      { path = substr($0, 67); print setup, (path in new ? "new" : "old"), $1, path }' <(printf '%s\n' "${new[@]}") -
+}
+
+# find_files FOLDER PATTERN...
+find_files() {
+  local pattern
+  for pattern in "${@:2}"; do
+    find "$1" \( -path ./artifacts -o -name .git -o -name node_modules \) -prune -o -name "$pattern" -print
+  done | sed 's|^\./||' | sort
+}
+
+# Narrows the formatter to these files and their projects. Any project may link a file that lies in none.
+narrow_to() {
+  local owners folder
+  only=(--include "$@")
+  mapfile -t owners < <(printf '%s\n' "$@" | cut -d / -f 1-2 | sort -u)
+  for folder in "${owners[@]}"; do
+    grep -q "\"${folder/\//.}[\\/][^\\/]*\.csproj\"" FastLog.sln || return 0
+  done
+  load_only "${owners[@]}"
+}
 
 # Follows the old files through each commit, then through what is not committed yet. Git sees a move once it is staged.
 old_files() {
@@ -101,18 +142,37 @@ stray_namespaces() {
   done
 }
 
+if [ "${folders[*]}" != . ]; then
+  for folder in "${folders[@]}"; do
+    compgen -G "$folder/*.csproj" >/dev/null || { echo "$folder is not the folder of a project."; exit 1; }
+  done
+  load_only "${folders[@]}"
+  only=(--include "${folders[@]/%//}")
+fi
+
 mapfile -t new < <(new_files)
-if $mends; then
+if [ "$mode" = mend ]; then
   style "${only[@]}"
   [ "${#new[@]}" -eq 0 ] || style --severity info --include "${new[@]}"
   whitespace
 fi
 
+[ "$mode" != afresh ] || : >"$clean_list"
+# Taken first, so that a file that is edited meanwhile does not count as clean.
+present=$(fingerprints) || { echo "The files could not be read."; exit 1; }
+mapfile -t unchecked < <(grep -vxFf "$clean_list" <<<"$present")
+[ "${#unchecked[@]}" -gt "$named_files_max" ] || narrow_to "${unchecked[@]#* * * }"
+
 findings=$(
-  formatter_findings whitespace
-  formatter_findings style --severity info "${only[@]}"
+  if [ "${#unchecked[@]}" -gt 0 ]; then
+    formatter_findings whitespace
+    formatter_findings style --severity info "${only[@]}"
+  fi
   [ "${#new[@]}" -eq 0 ] || { long_lines; stray_namespaces; }
 )
 [ -z "$findings" ] ||
   { printf '%s\nEach finding counts, "info" too; tools/lint.sh --mend fixes most.\n' "$findings"; exit 1; }
-echo "no findings; ${#new[@]} files keep the stricter rules for new files"
+[ "${#unchecked[@]}" -eq 0 ] || printf '%s\n' "${unchecked[@]}" >>"$clean_list"
+[ "${folders[*]}" != . ] || echo "$present" >"$clean_list"
+echo "no findings; the formatter read ${#unchecked[@]} of $(wc -l <<<"$present") files;" \
+  "${#new[@]} files keep the stricter rules for new files"
