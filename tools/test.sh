@@ -2,12 +2,15 @@
 # Builds, runs the tests, lists those that were slow, skipped or failed, and closes with "N passed, M failed".
 # The exit code is 0 only when every project ran and nothing failed.
 #
-#   ./tools/test.sh                      everything, with analyzers and style checks
+#   ./tools/test.sh                      all projects, with analyzers and style checks
 #   ./tools/test.sh Storage Interop      the same for the projects whose names contain one of the words
 #   ./tools/test.sh --changed[=COMMIT]   the same for what the changes since COMMIT can affect; the default is the
-#                                        upstream branch, or main
+#                                        upstream branch, or main. It implies --long=COMMIT.
 #   ./tools/test.sh --quick [ROOM...]    only tests that are not slow, without those checks; also with --changed
 #
+#   --long                  Also plants all mistakes, runs all seeds, rounds and kills, and lints afresh.
+#   --long=COMMIT           Runs those tests only in projects that changed since COMMIT, or directly use one that did.
+#   --except=JOB,...        Leaves out the tests of these rooms, or lint, so that machines can share a run.
 #   --expected-skips=FILE   A skipped test fails the run, unless a line of FILE is the start of its name.
 #
 # --quick needs only the .NET SDK. The other runs install foreign clients and servers, and say so before they call

@@ -6,6 +6,7 @@ public sealed class JobTests
     private const string Starts = """{"$type":"test-starting","TestUniqueID":"1","TestDisplayName":"Disk.Fills"}""";
     private const string Passes = """{"$type":"test-passed","TestUniqueID":"1"}""";
     private const string Skips = """{"$type":"test-skipped","TestUniqueID":"1","Reason":"needs root"}""";
+    private const string IsNotRun = """{"$type":"test-not-run","TestUniqueID":"1"}""";
     private const string Ends = """{"$type":"test-finished","TestUniqueID":"1"}""";
     private const string Exception = """ "ExceptionTypes":["E"],"Messages":["broke"],"StackTraces":[null]}""";
     private const string Fails = """{"$type":"test-failed","TestUniqueID":"1",""" + Exception;
@@ -42,6 +43,21 @@ public sealed class JobTests
 
         Assert.Contains("needs root", report.ToString());
         Assert.EndsWith($"\n{counts}\n", report.ToString());
+    }
+
+    [Theory]
+    [InlineData(false, "not counted\n    1 of Disk\n\n1 passed, 0 failed\n")]
+    [InlineData(true, "\n1 passed, 1 failed\n")]
+    public void A_test_that_is_left_out_never_passes_and_fails_a_long_run_of_CI(bool isLong, string end)
+    {
+        using var report = new StringWriter();
+        var result = new JobResult(Job.OfTests(new("Disk.Tests.csproj", [], true), isQuick: false, isLong, 2));
+        Array.ForEach([Starts, Passes, Ends, Starts, IsNotRun, Ends, Total + "2}"], line => result.Read(line));
+        result.End(exitCode: 0);
+
+        Report.Write(report, [result], expectedSkips: []);
+
+        Assert.EndsWith(end, report.ToString());
     }
 
     [Fact]

@@ -29,6 +29,19 @@ public sealed class SelectionTests
         Assert.Equal((built, linted), (Names(selection.Built), Names(selection.Linted)));
     }
 
+    [Theory]
+    [InlineData("src/Load/Rate.cs", "Load Load.Tests LoadGen")]
+    [InlineData("tests/LoadGen/RunTests.cs", "LoadGen.Tests")]
+    [InlineData("docs/keys.md", "")]
+    [InlineData("Directory.Build.props", Everything)]
+    public void Long_tests_run_for_a_changed_project_and_its_direct_users(string path, string expected) =>
+        Assert.Equal(expected, Names(Selection.OfChanges(Solution, [path], (_, _) => true).Long));
+
+    [Fact]
+    public void An_excepted_room_loses_only_its_own_tests() => Assert.Equal(
+        "Architecture.Tests Load LoadGen LoadGen.Tests",
+        Names(Selection.OfWords(Solution, [], isExact: false).WithoutTestsOf(["Load"]).Built));
+
     [Fact]
     public void No_change_selects_nothing() => Assert.Empty(Selection.OfChanges(Solution, [], (_, _) => true).Built);
 
@@ -45,6 +58,8 @@ public sealed class SelectionTests
 
     [Theory]
     [InlineData("--quik")]
+    [InlineData("--quick --long")]
+    [InlineData("--long=")]
     [InlineData("--changed main")]
     [InlineData("--expected-skips=missing")]
     public void A_wrong_command_line_is_refused(string line) =>

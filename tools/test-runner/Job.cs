@@ -7,13 +7,18 @@ namespace FastLog.TestRunner;
 /// <param name="Lanes">How many of the queue's lanes it takes.</param>
 internal sealed record Job(string Name, IReadOnlyList<string> Command, bool HasTests, int Lanes)
 {
+    public const string Lint = "lint";
+
     // Real nodes also need memory and a disk's syncs, which do not grow with the cores.
     private const int ClassesAtOnceMax = 12;
 
     /// <summary>A job without a lane needs no real clock, and lives on the processor time that others leave.</summary>
     public bool IsInBackground => Lanes == 0;
 
-    public static Job OfTests(Project project, bool isQuick, int coresCount)
+    /// <summary>Whether it runs its explicit tests, and all repetitions of the others.</summary>
+    public bool IsLong { get; init; }
+
+    public static Job OfTests(Project project, bool isQuick, bool isLong, int coresCount)
     {
         string[] filter = isQuick ? ["-trait-", "Speed=Slow"] : [];
         var (lanes, classesAtOnce) = project.Room switch
@@ -26,12 +31,16 @@ internal sealed record Job(string Name, IReadOnlyList<string> Command, bool HasT
         return new Job(
             project.Room,
             [
-                "env", .. TuningOf(project.Room),
+                "env", $"FASTLOG_TEST_LONG={(isLong ? 1 : 0)}", .. TuningOf(project.Room),
                 "dotnet", $"artifacts/bin/{project.Name}/release/{project.Name}.dll", .. filter,
+                "-explicit", isLong ? "on" : "off",
                 "-maxThreads", $"{classesAtOnce}", "-reporter", "json", "-noAutoReporters", "-noColor",
             ],
             HasTests: true,
-            lanes);
+            lanes)
+        {
+            IsLong = isLong,
+        };
     }
 
     public static Job OfCheck(string name, params string[] command) => new(name, command, HasTests: false, Lanes: 0);

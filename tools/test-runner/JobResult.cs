@@ -14,6 +14,9 @@ internal sealed class JobResult(Job job)
 
     public int PassedCount { get; private set; }
 
+    /// <summary>The tests that only a long run takes. They have neither passed nor been skipped.</summary>
+    public int LeftOutCount { get; private set; }
+
     public List<(string Name, string Message)> Failures { get; } = [];
 
     public List<(string Name, string Reason)> Skips { get; } = [];
@@ -85,6 +88,10 @@ internal sealed class JobResult(Job job)
                 break;
             case "test-passed":
                 PassedCount++;
+                break;
+            case "test-not-run" when !job.IsLong:
+                LeftOutCount++;
+                Log.Add($"LEFT OUT {name}");
                 break;
             case "test-skipped" or "test-not-run":
                 Skips.Add((name, Text("Reason")));

@@ -35,12 +35,29 @@ internal static class Program
     private static Selection Select(Options options)
     {
         var all = Project.ReadSolution();
+        string[] jobs = [Job.Lint, .. all.Where(project => project.HasTests).Select(project => project.Room).Order()];
+        if (options.ExceptedJobs.Except(jobs).FirstOrDefault() is { } unknown)
+        {
+            throw new UsageException($"--except does not know '{unknown}'. It takes: {string.Join(' ', jobs)}");
+        }
+
+        Selection OfChanges(string since) =>
+            Selection.OfChanges(all, Git.ChangedSince(since), (project, text) => project.Mentions(text));
 
         // Speed.cs marks a project as slow as a whole.
         all.RemoveAll(project => options.IsQuick && project.HasTests && File.Exists($"{project.Folder}Speed.cs"));
         var selection = options.ChangedSince is { } commit
-            ? Selection.OfChanges(all, Git.ChangedSince(commit), (project, text) => project.Mentions(text))
+            ? OfChanges(commit)
             : Selection.OfWords(all, options.Words, isExact: options.IsQuick);
+        selection = selection.WithoutTestsOf(options.ExceptedJobs) with
+        {
+            Long = options switch
+            {
+                { IsLong: true } => all,
+                { LongSince: { } since } => OfChanges(since).Long,
+                _ => selection.Long,
+            },
+        };
         return options.IsQuick ? new Selection([.. selection.Built.Where(project => project.HasTests)], []) : selection;
     }
 
@@ -48,15 +65,17 @@ internal static class Program
     {
         foreach (var project in selection.Built.Where(project => project.HasTests))
         {
-            yield return Job.OfTests(project, options.IsQuick, Environment.ProcessorCount);
+            var isLong = selection.Long.Contains(project);
+            yield return Job.OfTests(project, options.IsQuick, isLong, Environment.ProcessorCount);
         }
 
-        if (selection.Linted.Count > 0)
+        if (selection.Linted.Count > 0 && !options.ExceptedJobs.Contains(Job.Lint))
         {
             // Without arguments the script also checks the files that lie outside the projects' folders.
             var isAll = selection.Linted.Count == Project.ReadSolution().Count;
             var folders = isAll ? [] : selection.Linted.Select(project => project.Folder);
-            yield return Job.OfCheck("lint", ["tools/lint.sh", .. folders]);
+            string[] afresh = options.IsLong ? ["--afresh"] : [];
+            yield return Job.OfCheck(Job.Lint, ["tools/lint.sh", .. afresh, .. folders]);
         }
 
         if (selection.Linted.Any(project => project.Holds(PageFolder))

@@ -28,7 +28,11 @@ internal static class Report
             .Select(taken => $"{taken.Value,5:0} s  {taken.Key}"));
         Section(output, $"{results.Sum(result => result.CpuSeconds):0} CPU s, by job", results
             .OrderByDescending(result => result.CpuSeconds)
-            .Select(result => $"{result.CpuSeconds,5:0} CPU s in {result.Seconds,4:0} s  {result.Job.Name}"));
+            .Select(result => $"{result.CpuSeconds,5:0} CPU s in {result.Seconds,4:0} s  {result.Job.Name}"
+                + (result.Job.IsLong ? " (long)" : "")));
+        Section(output, "left for --long, and not counted", results
+            .Where(result => result.LeftOutCount > 0)
+            .Select(result => $"{result.LeftOutCount,5} of {result.Job.Name}"));
         Section(output, "skipped", skips[true]
             .GroupBy(skip => skip.Reason, skip => $"    {skip.Name}")
             .SelectMany(reason => reason.Order().Prepend(reason.Key)));

@@ -5,6 +5,9 @@ namespace FastLog.TestRunner;
 /// <param name="Linted">These are held to the style.</param>
 internal sealed record Selection(IReadOnlyList<Project> Built, IReadOnlyList<Project> Linted)
 {
+    /// <summary>Where these have tests that run, the long ones run too.</summary>
+    public IReadOnlyList<Project> Long { get; init; } = [];
+
     /// <summary>The rooms with one of the words in their names, or with exactly these names.</summary>
     public static Selection OfWords(IReadOnlyList<Project> all, IReadOnlyList<string> words, bool isExact)
     {
@@ -34,7 +37,7 @@ internal sealed record Selection(IReadOnlyList<Project> Built, IReadOnlyList<Pro
         if (code.Exists(path => !all.Any(project => project.Holds(path))))
         {
             // No reference says who depends on a script or on a shared setting of the build.
-            return new Selection(all, all);
+            return new Selection(all, all) { Long = all };
         }
 
         var edited = all.Where(project => code.Exists(project.Holds)).ToList();
@@ -47,7 +50,18 @@ internal sealed record Selection(IReadOnlyList<Project> Built, IReadOnlyList<Pro
         // The tests of the architecture read every file. Other tests name the documents that they read.
         var readers = all.Where(project => project.HasTests && changed.Any(path =>
             project.Room == "Architecture" || (IsDocument(path) && mentions(project, Path.GetFileName(path) + '"'))));
-        return new Selection([.. affected.Union(readers)], edited);
+        return new Selection([.. affected.Union(readers)], edited)
+        {
+            Long = [.. all.Where(project => edited.Exists(one => one == project || project.Inputs.Any(one.Holds)))],
+        };
+    }
+
+    /// <summary>The same without the tests of some rooms. Their source is still built and linted.</summary>
+    public Selection WithoutTestsOf(IEnumerable<string> rooms)
+    {
+        bool Stays(Project project) => !project.HasTests || !rooms.Contains(project.Room);
+
+        return this with { Built = [.. Built.Where(Stays)], Linted = [.. Linted.Where(Stays)] };
     }
 
     private static bool IsDocument(string path) =>
