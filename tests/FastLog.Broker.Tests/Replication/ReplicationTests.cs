@@ -328,8 +328,9 @@ public sealed class ReplicationTests : IAsyncLifetime
 
         await Wait.UntilAsync(() => Replica(_brokers[2]).HighWatermark == Count + 1);
         var log = LogOf(_brokers[1]);
-        // While a replica changes over from one connection to the other both may fetch for it.
-        Assert.InRange(Partition(_brokers[1]).FetchedBytes, log.SizeInBytes, 2 * log.SizeInBytes);
+        // While a replica changes over from one connection to the other both may fetch for it. Each write waits
+        // for the follower, so that costs one batch, and a tenth allows for ten such changes.
+        Assert.InRange(Partition(_brokers[1]).FetchedBytes, log.SizeInBytes, log.SizeInBytes * 11 / 10);
     }
 
     [Fact]
