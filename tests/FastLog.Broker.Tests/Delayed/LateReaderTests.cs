@@ -82,7 +82,15 @@ public sealed class LateReaderTests : IAsyncLifetime
 
     private static async Task DropFromPageCacheAsync(PartitionLog log)
     {
-        var isDropped = await log.Disk.RunAsync(DiskClass.Consumer, () =>
+        // The kernel keeps pages that it is still reading ahead or writing, so one request may not be enough.
+        var late = Wait.Timeout();
+        while (!await TryDropAsync())
+        {
+            Needs.That(!late.IsCancellationRequested, "the file system keeps its pages in the cache");
+            await Task.Delay(25);
+        }
+
+        async Task<bool> TryDropAsync() => await log.Disk.RunAsync(DiskClass.Consumer, () =>
         {
             // Opening the segment reads parts of it, so that comes first.
             var segment = log.Set.Segments[0];
@@ -92,7 +100,6 @@ public sealed class LateReaderTests : IAsyncLifetime
             file.Uncache(0, 0);
             return PageCache.FindMissing(held, 0, log.SizeInBytes) < log.SizeInBytes;
         });
-        Needs.That(isDropped, "the file system keeps its pages in the cache");
     }
 
     private PartitionLog LogOf(string topic) => _broker.Server.Replicas.Find(topic, 0)!.Log;

@@ -65,7 +65,14 @@ public sealed class DailyWorkTests(RunningConsole console) : IClassFixture<Runni
         await CommitAsync("lag-b", "left", 2);
         await CommitAsync("lag-b", "right", 0);
         await CommitAsync("lag-c", "right", 2);
-        await console.Broker.History!.SampleAsync(default);
+
+        // A sample leaves out a group whose lag is not known yet. Asking the console would count as a look.
+        await using var admin = new AdminClient(new() { BootstrapServers = console.BootstrapServers });
+        await Wait.UntilAsync(async () =>
+        {
+            await console.Broker.History!.SampleAsync(default);
+            return (await admin.DescribeGroupActivityAsync("lag-b", 1)).Lags is [.., { Lag: 2 }];
+        });
         await CommitAsync("lag-b", "right", 1);
         await CommitAsync("lag-a", "left", 2);
         await CommitAsync("lag-c", "right", 0);

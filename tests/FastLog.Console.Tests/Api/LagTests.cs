@@ -48,7 +48,8 @@ public sealed class LagTests(LagTests.Node node) : IClassFixture<LagTests.Node>
         await producer.BeginTransactionAsync();
         await WriteAsync(producer, "atomic", 8, 7);
         await UntilAllSayAsync("atomic", lag: 3, hours: 8);
-        Assert.True((await Admin.FindUnreadAsync([(new("atomic", 0), 1)])).Single().Value.WaitsForTransaction);
+        await Wait.UntilAsync(async () =>
+            (await Admin.FindUnreadAsync([(new("atomic", 0), 1)])).Values.Any(first => first.WaitsForTransaction));
 
         await producer.AbortTransactionAsync();
         await UntilAllSayAsync("atomic", lag: 0, hours: 0);
@@ -160,9 +161,9 @@ public sealed class LagTests(LagTests.Node node) : IClassFixture<LagTests.Node>
             [
                 Metric(metrics, "lag_total"),
                 (long?)row?["lag"],
-                (await Admin.DescribeGroupActivityAsync(id, 1)).Lags[^1].Lag,
+                (await Admin.DescribeGroupActivityAsync(id, 1)).Lags is [.., var last] ? last.Lag : null,
                 (await GroupLag.ReadAsync(Admin, id, default)).Total,
-                (await GroupSurvey.ReadAsync(Admin, default)).Single(one => one.Group.GroupId == id).Lag,
+                (await GroupSurvey.ReadAsync(Admin, default)).SingleOrDefault(one => one.Group.GroupId == id)?.Lag,
                 Metric(metrics, "behind_seconds") * 1000 / HourMs,
                 (long?)row?["standing"]?["behindMs"] / HourMs,
             ];
