@@ -5,20 +5,19 @@ namespace FastLog.Cluster.Tests.Node;
 
 /// <summary>
 /// The disk dies at every step in turn, the power goes, and the node starts again: what was answered must be there,
-/// and disk and metadata must agree.
+/// and disk and metadata must agree. Each kind of crash is a class, so that they run side by side.
 /// </summary>
+/// <param name="survival">The chance that what was not synced outlives the crash.</param>
+/// <param name="stride">How many steps lie between two crashes.</param>
 [Trait("Speed", "Slow")]
-public sealed class CrashPointTests
+public abstract class CrashPointTests(double survival, int stride)
 {
-    [Theory]
-    [InlineData(0.0)]
-    [InlineData(0.5)]
-    [InlineData(1.0)]
-    public async Task After_a_crash_at_any_step_what_was_answered_holds(double survival)
+    [Fact]
+    public async Task After_a_crash_at_any_step_what_was_answered_holds()
     {
         var steps = await StepsOfAWholeRun();
         Assert.True(steps > 100, $"the run has only {steps} steps");
-        for (var step = 0; step < steps; step++)
+        for (var step = 0; step < steps; step += stride)
         {
             var files = new SimulatedFileSystem(seed: step);
             var answers = await RunUntil(files, step);
@@ -163,3 +162,10 @@ public sealed class CrashPointTests
         }
     }
 }
+
+// This kind shows a missing sync, so every run tries it at every step.
+public sealed class LostWritesCrashPointTests() : CrashPointTests(survival: 0, stride: 1);
+
+public sealed class TornWritesCrashPointTests() : CrashPointTests(survival: 0.5, LongRun.Choose(3, whenLong: 1));
+
+public sealed class KeptWritesCrashPointTests() : CrashPointTests(survival: 1, LongRun.Choose(5, whenLong: 1));
