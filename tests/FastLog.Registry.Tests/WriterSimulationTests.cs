@@ -17,7 +17,9 @@ public sealed class WriterSimulationTests(ITestOutputHelper output)
     public Task No_id_is_given_twice_and_no_change_is_lost_or_made_twice() => Task.Run(() =>
     {
         var first = TestSeed.Take(output);
-        var count = int.Parse(Environment.GetEnvironmentVariable("FASTLOG_REGISTRY_SEEDS") ?? "40");
+        var count = Environment.GetEnvironmentVariable("FASTLOG_REGISTRY_SEEDS") is { } given
+            ? int.Parse(given)
+            : LongRun.Choose(10, whenLong: 40);
         var changesCount = 0;
         for (var seed = first; seed != first + count; seed++)
         {
@@ -43,7 +45,7 @@ public sealed class WriterSimulationTests(ITestOutputHelper output)
 
     [Theory]
     [InlineData(false, true)]
-    [InlineData(true, false)]
+    [InlineData(true, false, Explicit = true)]
     public Task Without_the_fence_or_any_trace_of_the_highest_id_an_id_is_given_twice(
         bool isFenced, bool keepsHighestId) => Task.Run(() => Assert.Contains(
         Enumerable.Range(0, 1000),

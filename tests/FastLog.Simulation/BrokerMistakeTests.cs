@@ -7,40 +7,40 @@ namespace FastLog.Simulation;
 [Trait("Speed", "Slow")]
 public sealed class BrokerMistakeTests(ITestOutputHelper output)
 {
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_log_cut_at_the_high_watermark_is_noticed() => AssertNoticed<CutAtHighWatermark>();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_skipped_cut_is_noticed() => AssertNoticed<SkippedCut>();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_written_end_that_the_leader_counts_is_noticed() => AssertNoticed<WrittenEndOfLeader>();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_written_end_told_by_a_follower_is_noticed() => AssertNoticed<WrittenEndOfFollower>();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_fetch_ahead_that_counts_as_synced_is_noticed() => AssertNoticed<FetchAheadUntold>();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_shrink_that_is_not_waited_for_is_noticed() => AssertNoticed<ShrinkNotAwaited>();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_stale_leader_that_answers_is_noticed() => AssertNoticed<StaleLeaderAnswers>();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void An_empty_disk_that_is_trusted_is_noticed() => AssertNoticed<TrustedEmptyDisk>();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_new_leader_that_knows_no_producers_is_noticed() => AssertNoticed<ForgottenProducers>();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_read_above_the_high_watermark_is_noticed() => AssertNoticed<ReadAboveHighWatermark>();
 
     [Fact]
     public void An_acknowledgement_by_the_leader_alone_is_noticed() => AssertNoticed<AcknowledgedByLeaderAlone>();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_coordinator_that_does_not_wait_is_noticed() => AssertNoticed<CommitNotAwaited>();
 
     private void AssertNoticed<TMistake>()

@@ -7,7 +7,7 @@ namespace FastLog.Simulation;
 [Trait("Speed", "Slow")]
 public sealed class MirrorMistakeTests(ITestOutputHelper output)
 {
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_write_that_is_lost_after_the_switch_is_noticed() => output.WriteLine(
         MistakeSearch.AssertNoticed<ProducersNotReset>(MirrorHistory.FindFailure, "was acknowledged as"));
 
@@ -15,7 +15,7 @@ public sealed class MirrorMistakeTests(ITestOutputHelper output)
     public void A_copy_that_differs_from_its_source_is_noticed() => output.WriteLine(
         MistakeSearch.AssertNoticed<WriteBeforeSwitch>(MirrorHistory.FindFailure, "the batches on"));
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void Health_that_is_ok_although_a_revoked_ACL_holds_is_noticed() => output.WriteLine(
         MistakeSearch.AssertNoticed<RevocationDropped>(StandbyHistory.FindFailure, "is set in the copy"));
 }

@@ -8,7 +8,8 @@ namespace FastLog.Simulation;
 public sealed class ProfileTests(ITestOutputHelper output)
 {
     private const int SearchedSeedsMax = 300;
-    private const int RepeatedSeedsCount = 2;
+
+    private static readonly int RepeatedSeedsCount = LongRun.Choose(1, whenLong: 2);
 
     // Several tests read the same history, which runs once for all of them.
     private static readonly ConcurrentDictionary<(Profile Profile, int Seed), Trace> FirstTraces = [];
@@ -17,28 +18,29 @@ public sealed class ProfileTests(ITestOutputHelper output)
 
     public static TheoryData<string> Branches => [.. RareBranch.All.Select(branch => branch.Name)];
 
+    // Healing and disasters choose their story by the seed's remainder, so they need at least five and three seeds.
     [Theory]
-    [InlineData("mixed", 15)]
-    [InlineData("brokers", 50)]
-    [InlineData("order", 10)]
-    [InlineData("disks", 60)]
-    [InlineData("healing", 30)]
-    [InlineData("zones", 4)]
-    [InlineData("rot", 15)]
-    [InlineData("tiered", 15)]
-    [InlineData("disasters", 9)]
-    [InlineData("mirror", 3)]
-    [InlineData("standby", 3)]
-    [InlineData("quorum", 1_000)]
+    [InlineData("mixed", 4, 15)]
+    [InlineData("brokers", 12, 50)]
+    [InlineData("order", 3, 10)]
+    [InlineData("disks", 15, 60)]
+    [InlineData("healing", 10, 30)]
+    [InlineData("zones", 2, 4)]
+    [InlineData("rot", 4, 15)]
+    [InlineData("tiered", 5, 15)]
+    [InlineData("disasters", 3, 9)]
+    [InlineData("mirror", 1, 3)]
+    [InlineData("standby", 1, 3)]
+    [InlineData("quorum", 250, 1_000)]
     [Trait("Speed", "Slow")]
-    public void A_cluster_keeps_its_promises(string name, int seedsCount)
+    public void A_cluster_keeps_its_promises(string name, int seedsCount, int longSeedsCount)
     {
         var profile = Profile.Find(name)!;
         var shared = SharedSeedsOf(profile);
 
         var failures = HistoryRuns.Run(
             TestSeed.Take(output),
-            seedsCount,
+            LongRun.Choose(seedsCount, longSeedsCount),
             seed => shared.Contains(seed) ? FirstTraceOf(profile, seed).Failure : profile.FindFailure(seed, null));
 
         Assert.True(
@@ -81,7 +83,7 @@ public sealed class ProfileTests(ITestOutputHelper output)
     [Theory]
     [MemberData(nameof(Branches))]
     [Trait("Speed", "Slow")]
-    public void Some_seed_reaches_a_rare_branch(string name)
+    public void Some_seed_reaches_a_rare_branch_and_holds(string name)
     {
         var branch = RareBranch.All.Single(one => one.Name == name);
 
@@ -89,6 +91,7 @@ public sealed class ProfileTests(ITestOutputHelper output)
             name, SearchedSeedsMax, seed => FirstTraceOf(Profile.Find(branch.Profile)!, seed).Has(branch.Mark));
 
         output.WriteLine($"./tools/simulate.sh {branch.Profile} 1 {found}");
+        Assert.Null(FirstTraceOf(Profile.Find(branch.Profile)!, found).Failure);
     }
 
     [Fact]

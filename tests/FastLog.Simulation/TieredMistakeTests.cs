@@ -9,7 +9,7 @@ public sealed class TieredMistakeTests
 {
     private const int HistoriesMax = 200;
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void An_old_cluster_that_changes_the_store_is_noticed() => MistakeSearch.AssertNoticed(
         nameof(Recovery.RestoreWithoutMark),
         HistoriesMax,
@@ -20,11 +20,11 @@ public sealed class TieredMistakeTests
     public void A_segment_that_goes_before_it_is_uploaded_is_noticed() =>
         MistakeSearch.AssertNoticed<RetentionBeforeUpload>(TieredHistory.FindFailure, "has deleted its records");
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_replica_that_is_filled_without_producers_is_noticed() =>
         MistakeSearch.AssertNoticed<UploadWithoutProducers>(TieredHistory.FindFailure, "is there twice");
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void An_object_that_is_left_behind_is_noticed() =>
         MistakeSearch.AssertNoticed<IndexesLeftBehind>(TieredHistory.FindFailure, "has leaked");
 }

@@ -44,7 +44,8 @@ public sealed class FlippedMetadataTests
             .Concat(RootFiles.Select(name => $"{Root}/{name}"));
         foreach (var path in paths.Where(path => disk.FileLength(path) > 0))
         {
-            var positions = Enumerable.Range(0, 8).Select(_ => random.Next((int)disk.FileLength(path)))
+            var positions = Enumerable.Range(0, LongRun.Choose(2, whenLong: 8))
+                .Select(_ => random.Next((int)disk.FileLength(path)))
                 .Concat(stopped.BatchPositionsOf(path).Select(at => at + random.Next(RecordBatchHeader.CrcOffset)));
             foreach (var position in positions)
             {

@@ -6,7 +6,8 @@ namespace FastLog.Interop.Groups;
 public sealed class GroupBrokerKillTests(ITestOutputHelper output)
 {
     private const int MembersCount = 3;
-    private const int Rounds = 3;
+
+    private static readonly int Rounds = LongRun.Choose(2, whenLong: 3);
 
     // What the broker said that the group had committed, in the order of its answers.
     private readonly List<long[]> _shown = [];

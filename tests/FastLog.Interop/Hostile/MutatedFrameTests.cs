@@ -10,7 +10,7 @@ using FastLog.Records;
 
 namespace FastLog.Interop.Hostile;
 
-/// <summary>A hundred thousand spoiled requests of every API the server has, and the server after them.</summary>
+/// <summary>Many thousands of spoiled requests of every API the server has, and the server after them.</summary>
 public sealed class MutatedFrameTests(ITestOutputHelper output)
 {
     private const int Connections = 4;
@@ -23,8 +23,9 @@ public sealed class MutatedFrameTests(ITestOutputHelper output)
     private const string Kept = "kept";
     private const string Target = "target";
 
-    private static int Frames =>
-        int.Parse(Environment.GetEnvironmentVariable("FASTLOG_MUTATED_FRAMES") ?? "100000", CultureInfo.InvariantCulture);
+    private static int Frames => Environment.GetEnvironmentVariable("FASTLOG_MUTATED_FRAMES") is { } given
+        ? int.Parse(given, CultureInfo.InvariantCulture)
+        : LongRun.Choose(20_000, whenLong: 100_000);
 
     [Fact]
     public async Task The_server_outlives_mutated_requests_of_all_its_apis()

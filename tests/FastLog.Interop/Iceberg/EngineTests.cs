@@ -8,9 +8,11 @@ namespace FastLog.Interop.Iceberg;
 /// </summary>
 public abstract class EngineTests(string engine)
 {
-    // For each catalog, so twenty for an engine.
+    // For each catalog. Three reach every version of the schemas, and both writers.
     private static readonly int KillsCount =
-        int.Parse(Environment.GetEnvironmentVariable("FASTLOG_TEST_TABLE_KILLS") ?? "10", CultureInfo.InvariantCulture);
+        Environment.GetEnvironmentVariable("FASTLOG_TEST_TABLE_KILLS") is { } given
+            ? int.Parse(given, CultureInfo.InvariantCulture)
+            : LongRun.Choose(3, whenLong: 10);
 
     private readonly LakeScripts _scripts = new(engine);
 

@@ -11,13 +11,13 @@ namespace FastLog.Interop.Kill;
 /// </summary>
 internal sealed class KillStand : IAsyncDisposable
 {
-    private const int RoundsDefault = 40;
     private const int AcknowledgedBatchesPerRoundMax = 150;
     private const int MomentMicrosecondsMax = 3_000;
 
     // About as long as a start takes: some kills come while it recovers, some right after.
     private const int StartMicrosecondsMax = 600_000;
 
+    private static readonly int RoundsDefault = LongRun.Choose(15, whenLong: 40);
     private static readonly Lock FigureLines = new();
 
     private readonly ITestOutputHelper _output;

@@ -7,8 +7,9 @@ namespace FastLog.Simulation.Offsets;
 [Trait("Speed", "Slow")]
 public sealed class OffsetHistoryTests(ITestOutputHelper output)
 {
-    private const int HistoriesCount = 1_000;
     private const int MistakenHistoriesMax = 100;
+
+    private static readonly int HistoriesCount = LongRun.Choose(200, whenLong: 1_000);
 
     [Fact]
     public void Committed_offsets_never_go_back_by_themselves()

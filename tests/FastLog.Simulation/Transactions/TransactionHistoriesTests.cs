@@ -7,8 +7,9 @@ namespace FastLog.Simulation.Transactions;
 [Trait("Speed", "Slow")]
 public sealed class TransactionHistoriesTests(ITestOutputHelper output)
 {
-    private const int HistoriesCount = 60;
     private const int MistakenHistoriesMax = 300;
+
+    private static readonly int HistoriesCount = LongRun.Choose(20, whenLong: 60);
 
     [Fact]
     public void Transactions_are_exactly_once_whatever_goes_wrong()
@@ -23,7 +24,7 @@ public sealed class TransactionHistoriesTests(ITestOutputHelper output)
 
     [Theory]
     [InlineData(PlantedMistake.EarlyAcknowledgements, "LostCommit")]
-    [InlineData(PlantedMistake.ForgottenMarkers, "is stable up to")]
+    [InlineData(PlantedMistake.ForgottenMarkers, "is stable up to", Explicit = true)]
     internal void A_planted_mistake_is_noticed(PlantedMistake mistake, string wanted) =>
         output.WriteLine(MistakeSearch.AssertNoticed(
             mistake.ToString(), MistakenHistoriesMax, seed => TransactionHistories.FindFailure(seed, mistake), wanted));

@@ -1,7 +1,7 @@
 namespace FastLog.Storage.Tests;
 
 /// <summary>
-/// Nothing reported durable is lost or changed, nothing cut is shown again, offsets never go back: 240,000 random
+/// Nothing reported durable is lost or changed, nothing cut is shown again, offsets never go back: up to 240,000 random
 /// operations with crashes between and inside them. FASTLOG_FUZZ_SEED and FASTLOG_FUZZ_OPERATIONS choose others.
 /// </summary>
 [Trait("Speed", "Slow")]
@@ -9,12 +9,16 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
 {
     private const int Histories = 24;
 
+    // A usual run has fewer histories, not shorter ones, so that its logs grow as old.
+    private static readonly int SeedsCount =
+        Setting("FASTLOG_FUZZ_OPERATIONS", 0) > 0 ? Histories : LongRun.Choose(8, whenLong: Histories);
+
     [Fact]
     public async Task Random_histories_agree_with_the_model()
     {
         int operations = Setting("FASTLOG_FUZZ_OPERATIONS", 240_000) / Histories;
         int firstSeed = TestSeed.Value;
-        for (int seed = firstSeed; seed < firstSeed + Histories; seed++)
+        for (int seed = firstSeed; seed < firstSeed + SeedsCount; seed++)
             await Run(seed, operations);
     }
 
@@ -24,7 +28,7 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
     public async Task So_do_those_of_logs_that_acknowledge_without_a_sync(long flushMessages)
     {
         int operations = Setting("FASTLOG_FUZZ_OPERATIONS", 240_000) / Histories / 4;
-        for (int seed = TestSeed.Value; seed < TestSeed.Value + Histories; seed++)
+        for (int seed = TestSeed.Value; seed < TestSeed.Value + SeedsCount; seed++)
             await Run(seed, operations, flushMessages);
     }
 
@@ -33,7 +37,7 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
     {
         int operations = Setting("FASTLOG_FUZZ_OPERATIONS", 240_000) / Histories / 4;
         var savingStepsCount = 0;
-        for (int seed = TestSeed.Value; seed < TestSeed.Value + Histories; seed++)
+        for (int seed = TestSeed.Value; seed < TestSeed.Value + SeedsCount; seed++)
             savingStepsCount += (await Run(seed, operations, isPlanned: true)).SavingStepsCount;
 
         output.WriteLine($"{savingStepsCount} steps under a saving plan");
