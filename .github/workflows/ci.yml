@@ -12,8 +12,35 @@ permissions:
   contents: read
 
 jobs:
+  lint:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    env:
+      ConsolePage: "off"
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # The style check asks the history which files are new.
+          fetch-depth: 0
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - run: dotnet build FastLog.sln -c Release
+      - run: tools/lint.sh
+
   tests:
-    if: github.event_name != 'schedule'
+    name: tests (${{ matrix.part }})
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - part: simulation
+            choice: Simulation
+          - part: interop
+            choice: Interop
+          # This one builds all source with analyzers, and takes every new project.
+          - part: rest
+            choice: --except=Simulation,Interop
     runs-on: ubuntu-24.04
     # The tests install Debian's builds of foreign clients, trace their own brokers, and mount small disks, which
     # Docker's AppArmor profile forbids. A skip that .ci/expected-skips does not list fails the run.
@@ -26,7 +53,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          # The style check asks the history which files are new.
+          # The history tells which projects have changed.
           fetch-depth: 0
       - uses: actions/setup-dotnet@v5
         with:
@@ -36,11 +63,19 @@ jobs:
         with:
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
+      # All long tests run when there is no commit to compare with: at night, by hand, or after a forced push.
+      - name: .ci/run
+        env:
+          BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+          CHOICE: ${{ matrix.choice }}
+        run: |
+          long=--long
+          if git merge-base HEAD "$BASE" >/dev/null 2>&1; then long="--long=$BASE"; fi
+          .ci/run --except=lint "$long" "$CHOICE"
       - if: failure()
         uses: actions/upload-artifact@v5
         with:
-          name: test-results
+          name: test-results-${{ matrix.part }}
           path: artifacts/test-results
 
   embedded:
@@ -59,7 +94,7 @@ jobs:
           dotnet-version: 10.0.x
       - run: dotnet test tests/FastLog.Embedded.Tests -c Release
 
-  simulation:
+  new-seeds:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
     timeout-minutes: 90
