@@ -60,11 +60,9 @@ internal static class KeyReference
             ["once you remove it"],
             unused.Where(key => key.WithoutProtection is not null),
             key => [key.WithoutProtection!]);
-        AddTable(
-            "### Ignored\n\nThese are accepted and [have no effect](configuration.md#ignored-keys).",
-            ["in Kafka"],
-            unused.Where(key => key.WithoutProtection is null),
-            key => [key.Documentation]);
+        var ignored = unused.Where(key => key.WithoutProtection is null).Select(key => $"`{key.Name}`");
+        page.Append("\n### Ignored\n\nThese are accepted and [have no effect](configuration.md#ignored-keys):\n\n")
+            .AppendJoin(",\n", ignored.Order(StringComparer.Ordinal)).Append(".\n");
         return page.ToString();
 
         void AddResource(string heading, ConfigCatalog catalog) => AddTable(
