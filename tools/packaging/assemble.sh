@@ -25,6 +25,19 @@ trap 'rm -rf "$stage"' EXIT
 # Writes standard input to a file, and makes the folders above it.
 put() { mkdir -p "$(dirname "$1")" && cat >"$1"; }
 
+# The manual links to the design documents for exact rules, and to the reports for figures.
+make_manual() {
+  local manual=$1 page
+  cp -r --no-preserve=mode "$top"/docs/{*.md,images,examples} "$manual"
+  (cd "$top" && find CHANGELOG.md src perf-reports -name node_modules -prune -o \
+    \( -name '*.md' ! -name PACKAGE.md -o -path 'perf-reports/*.svg' \) -print) |
+    while read -r page; do
+      sed -E 's|(]\((\.\./)*)docs/|\1|g' "$top/$page" | put "$manual/$page"
+    done
+  sed 's|](docs/|](|g' "$top/SECURITY.md" >"$manual/security-model.md"
+  sed -i -E 's#]\(\.\./(CHANGELOG|src/|perf-reports/)#](\1#g; s#]\(\.\./SECURITY#](security-model#g' "$manual"/*.md
+}
+
 # Both packages hold this tree: the archive at its top, the Debian package under /usr.
 make_prefix() {
   local prefix=$1 share=$1/share name
@@ -45,10 +58,7 @@ make_prefix() {
   "${fastlog[@]}" completion bash | put "$share/bash-completion/completions/fastlog"
   "${fastlog[@]}" completion zsh | put "$share/zsh/vendor-completions/_fastlog"
   "${fastlog[@]}" completion fish | put "$share/fish/vendor_completions.d/fastlog.fish"
-  cp -r --no-preserve=mode "$top"/docs/{*.md,images,examples} "$share/doc/fastlog"
-  sed 's|](docs/|](|g' "$top/CHANGELOG.md" >"$share/doc/fastlog/CHANGELOG.md"
-  sed 's|](docs/|](|g' "$top/SECURITY.md" >"$share/doc/fastlog/security-model.md"
-  sed -i 's|](\.\./CHANGELOG|](CHANGELOG|g; s|](\.\./SECURITY|](security-model|g' "$share"/doc/fastlog/*.md
+  make_manual "$share/doc/fastlog"
   install -m 644 "$sources"/{server.properties,fastlog.service} "$top/tools/prometheus/alerts.yml" "$share/fastlog"
   install -m 644 "$top/tools/grafana/fastlog.json" "$share/fastlog/dashboard.json"
   # Not in doc, which slim systems leave out.
