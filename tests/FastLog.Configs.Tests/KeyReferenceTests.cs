@@ -19,8 +19,8 @@ public sealed class KeyReferenceTests
     }
 
     [Fact]
-    public void Every_key_of_a_node_has_one_row() => Assert.Equal(
+    public void Every_key_of_a_node_has_one_line() => Assert.Equal(
         BrokerConfigDefinitions.All.Select(key => key.Name).Order(StringComparer.Ordinal),
-        _page.Split("## Node keys")[1].Split("\n| `").Skip(1).Select(row => row.Split('`')[0])
-            .Order(StringComparer.Ordinal));
+        _page.Split("## Node keys")[1].Split(["\n| `", "\n`"], StringSplitOptions.None).Skip(1)
+            .Select(line => line.Split('`')[0]).Order(StringComparer.Ordinal));
 }
