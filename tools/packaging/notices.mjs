@@ -63,10 +63,22 @@ function readDebianNotice(name, original) {
     : fail(`${name} needs the notice of its original in ${notice}: apt install ${original}`);
 }
 
-function* textsOfParquet(mitTerms) {
+// ParquetSharp has the version of the Arrow inside it. The folder arrow-N has unchanged copies of that Arrow's files.
+function readArrowText(version, file) {
+  const copy = fileURLToPath(new URL(`arrow-${version.split(".")[0]}/${file}`, import.meta.url));
+  return existsSync(copy)
+    ? read(copy)
+    : fail(`ParquetSharp ${version} needs ${copy}: take it from share/doc/arrow of conda-forge's libarrow`);
+}
+
+function* textsOfParquet(version, mitTerms) {
   const contains = "Its native library contains";
   yield `${contains} Apache Arrow and Apache Thrift, developed at The Apache Software Foundation, under the Apache `
-    + "License 2.0. Arrow's LICENSE.txt and NOTICE.txt name the code of others within it: https://arrow.apache.org";
+    + "License 2.0.";
+  for (const file of ["NOTICE.txt", "LICENSE.txt"]) {
+    yield `This is Apache Arrow's ${file}:\n\n${readArrowText(version, file)}`;
+  }
+
   yield `${contains} Brotli (Copyright the Brotli Authors), mimalloc (Copyright Microsoft Corporation, Daan Leijen) `
     + `and RapidJSON (Copyright THL A29 Limited, a Tencent company, and Milo Yip), under these terms:\n\n${mitTerms}`;
   yield `${contains} Snappy (Copyright Google Inc.), double-conversion (Copyright the V8 project authors) and xsimd `
@@ -78,7 +90,7 @@ function* textsOfParquet(mitTerms) {
   }
 }
 
-function* textsOf({ name, folder }, mitTerms) {
+function* textsOf({ name, version, folder }, mitTerms) {
   const { field, licence } = readManifest({ name, folder });
   const files = readdirSync(folder).filter((file) => /^(licen[cs]e|notice|third-?party-?notices)/i.test(file));
   if (!files.some((file) => /^licen/i.test(file))) {
@@ -98,8 +110,10 @@ function* textsOf({ name, folder }, mitTerms) {
     yield `This is a translation of Debian's ${originals[name]}, whose notice is:\n\n${notice}`;
   }
 
-  if (name === "ParquetSharp") {
-    yield* textsOfParquet(mitTerms);
+  if (name === "Apache.Arrow") {
+    yield `Apache Arrow for .NET was developed at The Apache Software Foundation. ${field("copyright")}`;
+  } else if (name === "ParquetSharp") {
+    yield* textsOfParquet(version, mitTerms);
   }
 }
 
