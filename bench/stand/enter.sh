@@ -5,7 +5,7 @@
 #   bench/stand/enter.sh delays COMMAND...    the same, with 1 ms added to each sync and each round trip; needs cc
 #   bench/stand/enter.sh xfs COMMAND...       XFS in a file
 #   bench/stand/enter.sh ext4 COMMAND...      ext4 with its journal in a file
-#   bench/stand/enter.sh volume:MB_S:IOPS[:LATENCY_MS] COMMAND...
+#   bench/stand/enter.sh volume:MB_S:IOPS[:LATENCY_MS[:CHANNELS]] COMMAND...
 #       three volumes on artifacts/stand/1 to 3, each with these caps: see volumes.sh
 #
 # ./runbench.sh --stand KIND calls this. A peer must run inside too: enter with bash, and start both from there.
@@ -13,9 +13,9 @@ set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 stand=$here/../../artifacts/stand
 
-volume='volume:[1-9][0-9]{0,5}:[1-9][0-9]{0,8}(:[0-9]{1,4}(\.[0-9]{1,3})?)?'
+volume='volume:[1-9][0-9]{0,5}:[1-9][0-9]{0,8}(:[0-9]{1,4}(\.[0-9]{1,3})?(:[1-9][0-9]{0,2})?)?'
 if [ $# -lt 2 ] || ! [[ $1 =~ ^(memory|delays|xfs|ext4|$volume)$ ]]; then
-  echo "usage: $0 memory|delays|xfs|ext4|volume:MB_S:IOPS[:LATENCY_MS] COMMAND..." >&2 && exit 2
+  echo "usage: $0 memory|delays|xfs|ext4|volume:MB_S:IOPS[:LATENCY_MS[:CHANNELS]] COMMAND..." >&2 && exit 2
 fi
 
 # Caps would outlive the namespaces, so they are set and undone outside.

@@ -1,21 +1,23 @@
 #!/usr/bin/env bash
 # Runs a command with three capped block devices, whose paths it finds in STAND_VOLUMES. Needs root and xfsprogs.
 #
-#   bench/stand/volumes.sh MB_S:IOPS[:LATENCY_MS] COMMAND...
+#   bench/stand/volumes.sh MB_S:IOPS[:LATENCY_MS[:CHANNELS]] COMMAND...
 #
 # Each device is a model of a cloud volume: XFS on a loop device in memory, capped in bytes and in requests a second.
 # It has no write cache, and takes at most 256 KiB in one request. With a latency, the load generator serves it through
 # FUSE, and reads count too; STAND_LOADGEN may name another build of it. Without one, a cgroup caps only the writes.
+# With channels, each serves one request at a time with an equal share of the caps: as on NVMe, a deep queue pays.
 # The caps name only these devices, and every change is undone at the end. After a SIGKILL the devices stay attached,
 # so that no other program gets one with its cap; losetup --detach frees one and ends its server.
 #
 # bench/stand/enter.sh calls this.
 set -euo pipefail
-IFS=: read -r megabytes requests_per_second latency_ms <<<"$1"
+IFS=: read -r megabytes requests_per_second latency_ms channels <<<"$1"
 shift
 bytes_per_second=$((megabytes * 1000000))
 export STAND_MB_S=$megabytes
 export STAND_CAPS="$megabytes MB/s and $requests_per_second IOPS${latency_ms:+, $latency_ms ms}" # Reports quote this.
+STAND_CAPS+=${channels:+, $channels channels}
 loadgen=${STAND_LOADGEN:-$(dirname "$0")/../../artifacts/bench/loadgen/FastLog.LoadGen}
 cgroups=/sys/fs/cgroup
 
@@ -76,9 +78,10 @@ cap_in_v2() { put "$v2_group/io.max" "$1 wbps=$bytes_per_second wiops=$requests_
 # The server must outlive the file system on its device. So it has a session of its own, which Ctrl-C does not reach,
 # and ends by itself when the device is detached.
 cover_with_model() {
-  local microseconds
+  local microseconds model
   microseconds=$(awk "BEGIN { print int($latency_ms * 1000 + 0.5) }")
-  if ! read -r < <(exec setsid "$loadgen" volume "$1" "$megabytes" "$requests_per_second" "$microseconds"); then
+  model=("$megabytes" "$requests_per_second" "$microseconds" ${channels:+"$channels"})
+  if ! read -r < <(exec setsid "$loadgen" volume "$1" "${model[@]}"); then
     echo "$0: a volume with a latency needs /dev/fuse and $loadgen, which ./runbench.sh --list builds" >&2
     exit 1
   fi

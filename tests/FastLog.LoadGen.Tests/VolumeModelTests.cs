@@ -35,4 +35,32 @@ public sealed class VolumeModelTests
         Assert.Equal(largeNs + 1000, small[0]);
         Assert.Equal(largeNs + (100 * Ms) - VolumeModel.BurstNs, small[^1]);
     }
+
+    [Theory]
+    [InlineData(200_000, 1, 512)]
+    [InlineData(200_000, 2, 256)]
+    [InlineData(200_000, 4, 128)]
+    [InlineData(200_000, 16, 128)]
+    [InlineData(4096, 1, 256)]
+    [InlineData(4096, 16, 64)]
+    public void Channels_reward_a_deeper_queue_up_to_the_tighter_cap(int sizeInBytes, int depth, int totalMs)
+    {
+        var drive = new VolumeModel(100e6, 1000, latencyNs: 0, channelsCount: 4);
+        var answeredAtNs = new long[depth];
+        for (var request = 0; request < 64; request++)
+        {
+            answeredAtNs[request % depth] = drive.Admit(answeredAtNs[request % depth], sizeInBytes);
+        }
+
+        Assert.Equal(totalMs * Ms, answeredAtNs.Max());
+    }
+
+    [Fact]
+    public void Small_requests_overtake_a_large_one_on_another_channel()
+    {
+        var drive = new VolumeModel(100e6, 1000, LatencyNs, channelsCount: 2);
+
+        Assert.Equal(
+            [20 * Ms, 2 * Ms, 4 * Ms], new[] { 1_000_000, 100, 100 }.Select(size => drive.Admit(0, size) - LatencyNs));
+    }
 }

@@ -19,7 +19,7 @@ internal sealed partial class ModelledFile(SafeFileHandle kernel, SafeFileHandle
     private const int PunchHoleKeepingSize = 3;
     private const long IdleNs = 60_000_000_000;
 
-    private readonly Queue<(Request Request, long DueNs)> _waiting = new();
+    private readonly PriorityQueue<Request, long> _waiting = new();
     private readonly byte[] _received = new byte[Request.SizeInBytes + TransferBytesMax];
     private readonly byte[] _reply = new byte[ReplyHeader.SizeInBytes + TransferBytesMax];
 
@@ -64,14 +64,14 @@ internal sealed partial class ModelledFile(SafeFileHandle kernel, SafeFileHandle
     /// <returns>The time until the next answer is due.</returns>
     private long AnswerDue()
     {
-        while (_waiting.TryPeek(out var next))
+        while (_waiting.TryPeek(out _, out var dueNs))
         {
-            if (next.DueNs - MonotonicClock.NowNs is > 0 and var leftNs)
+            if (dueNs - MonotonicClock.NowNs is > 0 and var leftNs)
             {
                 return leftNs;
             }
 
-            var request = _waiting.Dequeue().Request;
+            var request = _waiting.Dequeue();
             if (request.Operation == Operation.Read)
             {
                 Send(request, RandomAccess.Read(image, ReplyBody[..request.TransferBytes], request.Position));
@@ -140,7 +140,7 @@ internal sealed partial class ModelledFile(SafeFileHandle kernel, SafeFileHandle
     }
 
     private void Delay(Request request) =>
-        _waiting.Enqueue((request, model.Admit(MonotonicClock.NowNs, request.TransferBytes)));
+        _waiting.Enqueue(request, model.Admit(MonotonicClock.NowNs, request.TransferBytes));
 
     private void Reply(Request request, ReadOnlySpan<byte> body)
     {

@@ -9,14 +9,19 @@ internal static class VolumeCommand
     {
         var file = new Argument<string>("FILE");
         Argument<int> megabytes = new("MB_S"), requests = new("IOPS"), latency = new("LATENCY_MICROSECONDS");
+        var channels = new Argument<int>("CHANNELS") { DefaultValueFactory = _ => 0 };
         var command = new Command("volume", "Make a file as slow as a network volume, until it is unmounted.")
         {
-            file, megabytes, requests, latency,
+            file, megabytes, requests, latency, channels,
         };
         command.Hidden = true;
         command.SetAction(parsed => Serve(
             parsed.GetRequiredValue(file),
-            new(parsed.GetValue(megabytes) * 1e6, parsed.GetValue(requests), parsed.GetValue(latency) * 1000L)));
+            new(
+                parsed.GetValue(megabytes) * 1e6,
+                parsed.GetValue(requests),
+                parsed.GetValue(latency) * 1000L,
+                parsed.GetValue(channels))));
         return command;
     }
 
