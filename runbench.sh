@@ -1,30 +1,33 @@
 #!/usr/bin/env bash
 # Measures FastLog on this machine: builds broker and load generator, starts a broker on a fresh directory, runs the
-# scenarios, stops it, and adds a line to perf-reports/history.jsonl. With --cluster these are three brokers that replicate.
-# The report of a whole run replaces the one in perf-reports/suite (or groups, cluster, versus), that of any other run
-# lies in artifacts/bench/report.
+# scenarios, stops it, and adds a line to perf-reports/history.jsonl. With --cluster these are three brokers.
+# The report of a whole run replaces the one in perf-reports/suite (or groups, cluster, versus, headline); that of any
+# other run lies in artifacts/bench/report.
 #
 #   ./runbench.sh [--cluster] [--quick] [--scenario NAME] [--peer NAME=HOST:PORT[,pid=N]...] ...
+#   ./runbench.sh --headline [--peer ...] [--peer-cluster ...] [--warmup-seconds-max N]
+#                                                    records of 100 bytes a second, on one node and on three replicas
 #   ./runbench.sh --versus [--quick]
 #   ./runbench.sh --versus --peer kafka=HOST:PORT,pid=N --peer-cluster kafka=HOST:PORT,pid=N,pid=N,pid=N
 #   ./runbench.sh --versus --peer-nats --peer-redis --peer-rabbitmq
 #   ./runbench.sh --stand memory|delays|xfs|ext4 --versus ...    as root, on another file system: bench/stand/enter.sh
-#   ./runbench.sh --stand volume:MB_S:IOPS[:LATENCY_MS] --versus ...    as root, with one capped volume for each node
+#   ./runbench.sh --stand volume:MB_S:IOPS[:LATENCY_MS[:CHANNELS]] --versus ...    as root, with a volume for each node
 #   ./runbench.sh --stand volume:MB_S:IOPS:LATENCY_MS --paced ...       latency at fixed shares of that cap
 #   ./runbench.sh --versus --earlier FASTLOG ...     in turns with another build of the executable
 #   ./runbench.sh --versus --publish NAME ...        warms each side until its code is compiled, runs for 60 s, and
 #                                                    keeps a report in perf-reports/versus-NAME; versus.svg shows all
-#   ./runbench.sh --tiered [--scenario NAME] ...     tiered storage against MinIO; prints a table and keeps no report
+#   ./runbench.sh --tiered [--scenario NAME] ...     tiered storage against MinIO; the report is in artifacts/bench
 #   ./runbench.sh --effects [--scenario NAME] ...    the same for more cores, old reads, scrubbing, mirrors and tables
+#   ./runbench.sh --growth [NAME]... [--scale 0.1]   the same for ten times the partitions, topics, connections...
 #
 # These print a table, and have a --help of their own:
 #
 #   ./runbench.sh --big-log ...    startup, memory and open files with a large log
 #   ./runbench.sh --clients        the CPU cost of FastLog.Client and of Confluent.Kafka
-#   ./runbench.sh --growth ...     the cost of ten times the partitions, topics, connections or groups
 #   ./runbench.sh --soak ...       three nodes under a lasting load, while retention deletes
 #
-# --help says all, --list the scenarios, those of a cluster with --cluster.
+# --help says all, --list the scenarios, also after a flag such as --cluster. An option that none of the chosen
+# scenarios can honour is refused.
 #
 # Needs the .NET SDK and Linux.
 set -euo pipefail
@@ -36,7 +39,7 @@ print_head() { sed -n '2,/^set /s/^# \?//p' "$1"; }
 
 case "${1:-}" in
   --help | -h) print_head runbench.sh ;;
-  --big-log | --clients | --growth | --soak)
+  --big-log | --clients | --soak)
     script=bench/scripts/${1#--}.sh
     case "${2:-}" in
       --help | -h) print_head "$script" && exit ;;
@@ -56,7 +59,7 @@ enter=()
 if [ "${1:-}" = --stand ]; then
   enter=(bench/stand/enter.sh "${2:-}")
   case "${2:-} ${3:-}" in
-    volume:*" --tiered" | volume:*" --effects")
+    volume:*" --tiered" | volume:*" --effects" | volume:*" --growth")
       echo "runbench: $3 keeps all nodes on one disk, so it cannot run on volumes" >&2 && exit 2 ;;
     volume:*) set -- "${@:3}" --data-dir artifacts/stand/1 --node-dir artifacts/stand/2 --node-dir artifacts/stand/3 ;;
     *) set -- "${@:3}" --data-dir artifacts/stand ;;
@@ -64,10 +67,9 @@ if [ "${1:-}" = --stand ]; then
 fi
 
 command=suite
-if [ "${1:-}" = --tiered ] || [ "${1:-}" = --effects ] || [ "${1:-}" = --paced ]; then
-  command=${1#--}
-  shift
-fi
+case "${1:-}" in
+  --tiered | --effects | --paced | --growth) command=${1#--} && shift ;;
+esac
 
 # In this shell's place, so that a signal to it reaches the program that cleans up.
 exec "${enter[@]}" artifacts/bench/loadgen/FastLog.LoadGen "$command" "$@"

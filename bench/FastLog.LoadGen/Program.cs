@@ -1,27 +1,23 @@
 using System.CommandLine;
 using FastLog.Client;
 using FastLog.Load.Commands;
-using FastLog.LoadGen;
 using FastLog.LoadGen.Clients;
-using FastLog.LoadGen.Growth;
-using FastLog.LoadGen.Paced;
+using FastLog.LoadGen.Commands;
 using FastLog.LoadGen.Queues;
 using FastLog.LoadGen.Storage;
-using FastLog.LoadGen.Suite;
 using FastLog.LoadGen.Volumes;
 using FastLog.Storage;
 
 var root = new RootCommand("Benchmark a broker that speaks the Kafka protocol.")
 {
-    SuiteCommand.Create(), FiguresCommands.Tiered(), FiguresCommands.Effects(), GrowthCommand.Create(),
-    StorageCommand.Create(), PacedCommand.Create(), VolumeCommand.Create(),
+    StorageCommand.Create(), VolumeCommand.Create(), PeerQueues.Create(), ClientsCommand.Create(),
 };
-foreach (Command load in LoadCommands.All().Append(PeerQueues.Create()).Append(ClientsCommand.Create()))
+foreach (var command in BenchCommands.All().Select(options => options.Command).Concat(LoadCommands.All()))
 {
-    root.Subcommands.Add(load);
+    root.Subcommands.Add(command);
 }
 
-// A load ends by itself after Ctrl-C and says what it measured; the suite ends what it started.
+// A load ends by itself after Ctrl-C and says what it measured; the runner ends what it started.
 InvocationConfiguration invocation = new() { ProcessTerminationTimeout = null, EnableDefaultExceptionHandler = false };
 try
 {

@@ -1,7 +1,7 @@
-using FastLog.LoadGen.Suite.Reports;
-using FastLog.LoadGen.Suite.Runs;
-using FastLog.LoadGen.Suite.Scenarios;
-using FastLog.LoadGen.Suite.Targets;
+using FastLog.LoadGen.Results;
+using FastLog.LoadGen.Targets;
+using static FastLog.LoadGen.Results.KnownFigures;
+using static FastLog.LoadGen.Tests.Samples;
 
 namespace FastLog.LoadGen.Tests;
 
@@ -20,30 +20,18 @@ public sealed class ClusterTests
     }
 
     [Fact]
-    public void What_clients_felt_of_a_fault_stands_in_the_table()
-    {
-        Assert.Contains("0.50 s", Row("broker-lost-10k", RunFigures.OfNothing(1) with { LedAgainSeconds = 0.5 }));
-        Assert.Contains("0 failed", Row("rolling-restart", RunFigures.OfNothing(1) with { FailedCount = 0 }));
-        var latency = SuiteSamples.Run(1).Latency;
-        Assert.Contains("0.25 / 4.00 / 30.0", Row("leader-kills", RunFigures.OfNothing(1) with { Latency = latency }));
-    }
+    public void What_clients_felt_of_a_fault_stands_in_the_table() => Assert.Contains(
+        "| leader-kills | FastLog | 4.00 | 0 | 0.50 |",
+        TextOf(Whole(Result(
+            "leader-kills", Row(Own, new Sample { [P99Ms] = 4, [FailedRequests] = 0, [LedAgainSeconds] = 0.5 })))));
 
     [Fact]
-    public void A_whole_run_of_a_cluster_has_a_report_of_its_own()
-    {
-        var results = ClusterScenarioTable.All.Select(scenario => new ScenarioResult { Scenario = scenario });
-        var report = SuiteSamples.Report([.. results]);
-        Assert.Equal("cluster", ReportFolder.SuiteOf(report with { Extent = SuiteExtent.Full }));
-        Assert.Null(ReportFolder.SuiteOf(report));
-    }
+    public void Each_node_can_have_a_disk_of_its_own() => Assert.Equal(
+        ["log.dirs=/a/node-1", "log.dirs=/b/node-2", "log.dirs=/c/node-3"],
+        BrokerSettings
+            .OfCluster(["h:1", "h:2", "h:3"], Read("suite --data-dir /a --node-dir /b --node-dir /c").DataFolders)
+            .Select(node => Setting(node, "log.dirs")));
 
     private static string Setting(IReadOnlyList<string> node, string key) =>
         node.Single(setting => setting.StartsWith(key, StringComparison.Ordinal));
-
-    private static IReadOnlyList<string> Row(string scenario, RunFigures figures) => TableRows.Of(SuiteSamples.Report(
-        new ScenarioResult
-        {
-            Scenario = ClusterScenarioTable.All.Single(one => one.Name == scenario),
-            Cases = [new CaseResult { Driver = Driver.Own, Target = SuiteSamples.Own, Runs = [figures] }],
-        })).Single();
 }

@@ -1,9 +1,7 @@
 using FastLog.Load.Measuring;
-using FastLog.LoadGen.Suite;
-using FastLog.LoadGen.Suite.Limits;
-using FastLog.LoadGen.Suite.Reports;
-using FastLog.LoadGen.Suite.Runs;
-using FastLog.LoadGen.Suite.Targets;
+using FastLog.LoadGen.Limits;
+using FastLog.LoadGen.Running;
+using FastLog.LoadGen.Targets;
 
 namespace FastLog.LoadGen.Tests;
 
@@ -11,7 +9,7 @@ public sealed class DiskTests : IDisposable
 {
     private readonly FreshFolder _folder = new(Path.GetTempPath());
     private readonly Target _broker = new("peer", "127.0.0.1:1", [Environment.ProcessId], IsPeer: true);
-    private readonly SuiteProgress _progress = new();
+    private readonly Commentary _progress = new();
 
     public void Dispose() => _folder.Dispose();
 

@@ -11,19 +11,19 @@ public sealed class GrowthTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Theory]
-    [InlineData("partitions", "10 and 100 ")]
-    [InlineData("topics", "2 and 20 ")]
-    [InlineData("connections", "2 and 20 ")]
-    [InlineData("groups", "1 and 10 ")]
-    [InlineData("records", "1,000 and 10,000 ")]
-    [InlineData("log", "10 and 100 ")]
-    public async Task A_dimension_prints_its_table_and_leaves_nothing_behind(string dimension, string sizes)
+    [InlineData("partitions", "10")]
+    [InlineData("topics", "2")]
+    [InlineData("connections", "2")]
+    [InlineData("groups", "1")]
+    [InlineData("records", "1,000")]
+    [InlineData("log", "10")]
+    public async Task A_dimension_prints_its_table_and_leaves_nothing_behind(string dimension, string size)
     {
         var (exitCode, output, errors) = await RunAsync(dimension, "--scale", "0.001");
         Assert.True(exitCode == 0, errors);
-        Assert.StartsWith($"{dimension}: {sizes}", output, StringComparison.Ordinal);
+        Assert.Contains($"{dimension}: N is {size}.", output, StringComparison.Ordinal);
         Assert.All(["create", "metadata", "produce", "fetch", "delete"], step =>
-            Assert.Matches($@"\n{step}( +[\d.]+ +[\d.]+ +([\d.]+x|-)){{3}}\n", output));
+            Assert.Matches($@"\| {step} +(\| +[\d.,]+ ){{2}}.*x \|\n", output));
         Assert.Empty(_folder.GetFileSystemInfos());
     }
 
@@ -42,7 +42,7 @@ public sealed class GrowthTests : IDisposable
         var server = Environment.GetEnvironmentVariable("FASTLOG_SERVER") ?? $"{AppContext.BaseDirectory}fastlog";
         ProcessStartInfo start = new(
             Path.Combine(AppContext.BaseDirectory, "FastLog.LoadGen"),
-            ["growth", .. arguments, "--fastlog", server, "--dir", _folder.FullName])
+            ["growth", "--no-report", .. arguments, "--fastlog", server, "--dir", _folder.FullName])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

@@ -1,6 +1,9 @@
 using FastLog.Load.Measuring;
-using FastLog.LoadGen.Paced;
-using FastLog.LoadGen.Suite.Targets;
+using FastLog.LoadGen.Drivers.Paced;
+using FastLog.LoadGen.Reports;
+using FastLog.LoadGen.Results;
+using static FastLog.LoadGen.Results.KnownFigures;
+using static FastLog.LoadGen.Tests.Samples;
 
 namespace FastLog.LoadGen.Tests;
 
@@ -20,44 +23,27 @@ public sealed class PacedTests
     }
 
     [Fact]
-    public void The_table_has_two_columns_for_a_peer_and_hides_no_overload_or_failure()
+    public void The_table_hides_no_overload_or_failure()
     {
-        var kafka = Contender.Of(PeerOption.Parse("Kafka=127.0.0.1:1")).ToList();
-        var late = Run("FastLog", 30) with { Scenario = PacedScenario.Late, HasCaughtUp = false, CatchUpRate = 20 };
-        PacedResult[] runs =
-        [
-            Run("FastLog", 90), Run("FastLog", 5), Run("FastLog", 7), Run(kafka[0].Name, 6),
-            Run(kafka[0].Name, 0) with { Failure = "gone" }, Run(kafka[1].Name, 900) with { Carried = 13 }, late,
-        ];
+        var text = TextOf(Whole(At50("rates", Carried(Own, 50), Carried("a", 13), Row("b") with { HasFailed = true })));
 
-        Assert.Equal([false, true], kafka.Select(one => one.IsToldToSync));
-        Assert.Equal(
-            """
-            | p50 / p99 in ms | FastLog | Kafka, defaults | Kafka, flush.messages=1 |
-            | --- | --: | --: | --: |
-            | 50 MB/s, one node | 2.0 / 7.0 | FAILED | 2.0 / 900; only 13.0 MB/s |
-            | 50 MB/s, a late consumer | 2.0 / 30; still behind at 20 MB/s |  |  |
-
-            """,
-            PacedReport.Table(runs));
+        Assert.Contains("| FastLog | 1000 B | 50 | 50.0 | 7.00 | |", text);
+        Assert.Contains("| a | 1000 B | 50 | 13.0 | 7.00 | rate not kept |", text);
+        Assert.Contains("| b | 1000 B | | | | FAILED |", text);
     }
 
     [Fact]
     public void The_chart_has_only_undisturbed_rates_that_were_kept()
     {
-        PacedResult[] others = [Run("a", 9) with { Carried = 13 }, Run("b", 9) with { Scenario = PacedScenario.Late }];
+        Assert.Null(Chart(At50("rates", Carried(Own, 13)), At50("late", Carried(Own, 50))));
+        Assert.Contains(Own, Chart(At50("rates", Carried(Own, 50))));
 
-        Assert.Null(PacedReport.Chart(others, "a disk"));
-        Assert.Contains("FastLog", PacedReport.Chart([Run("FastLog", 7), .. others], "a disk"));
+        static string? Chart(params ScenarioResult[] results) => new ReportCharts(Whole(results), []).Draw()["p99.svg"];
     }
 
-    [Theory]
-    [InlineData("--percent 0")]
-    [InlineData("--percent half")]
-    [InlineData("--seconds 0")]
-    [InlineData("--scenario other")]
-    public void Bad_options_are_refused(string line) => Assert.NotEmpty(PacedCommand.Create().Parse(line).Errors);
+    private static ScenarioResult At50(string name, params CaseResult[] cases) =>
+        new(Read($"paced {name} --cap 125 --percent 40").Scenarios.Single()) { Cases = [.. cases] };
 
-    private static PacedResult Run(string contender, double p99Ms) =>
-        new(PacedScenario.Rates, 50, contender) { Carried = 50, P50Ms = 2, P99Ms = p99Ms };
+    private static CaseResult Carried(string name, double rate) =>
+        Row(name, new Sample { [OfferedMegabytesPerSecond] = 50, [MegabytesPerSecond] = rate, [P99Ms] = 7 });
 }

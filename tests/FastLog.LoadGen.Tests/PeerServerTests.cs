@@ -1,10 +1,10 @@
-using FastLog.LoadGen.Suite;
-using FastLog.LoadGen.Suite.Judging;
-using FastLog.LoadGen.Suite.Peers;
-using FastLog.LoadGen.Suite.Runs;
-using FastLog.LoadGen.Suite.Scenarios;
-using FastLog.LoadGen.Suite.Targets;
-using static FastLog.LoadGen.Tests.SuiteSamples;
+using FastLog.LoadGen.Drivers;
+using FastLog.LoadGen.Peers;
+using FastLog.LoadGen.Results;
+using FastLog.LoadGen.Running;
+using FastLog.LoadGen.Scenarios;
+using FastLog.LoadGen.Targets;
+using static FastLog.LoadGen.Tests.Samples;
 
 namespace FastLog.LoadGen.Tests;
 
@@ -13,7 +13,7 @@ public sealed class PeerServerTests
     [Fact]
     public void They_take_part_where_that_has_a_meaning() => Assert.Equal(
         ["produce-100b-fsync", "produce-1kb-fsync", "requests-fsync", "consume-100b"],
-        ScenarioTable.All.Where(scenario => ForeignLoad.Fits(scenario.Load)).Select(scenario => scenario.Name));
+        OneNodeScenarios.All.Where(scenario => ForeignLoad.Fits(scenario.Load)).Select(scenario => scenario.Name));
 
     [Fact]
     public void Each_has_one_turn_in_a_round_by_its_own_driver()
@@ -21,16 +21,17 @@ public sealed class PeerServerTests
         var own = new Target(Own, "127.0.0.1:1", [], IsPeer: false);
         var redis = own with { Name = "redis", ForeignLoad = new(Driver.RedisBenchmark, 1) };
         Assert.Equal(
-            [new(1, Driver.Own, own), new(1, Driver.RedisBenchmark, redis), new PlannedRun(1, Driver.Rdkafka, own)],
-            Interleaving.Plan(1, [Driver.Own, Driver.Rdkafka], [own, redis]));
+            [(Driver.Own, own), (Driver.RedisBenchmark, redis), (Driver.Rdkafka, own)],
+            LoadOrder.OfRound(Named("requests-fsync"), [own, redis], Read("suite --rdkafka-performance p"))
+                .Select(order => (order.Driver, order.Target)));
     }
 
     [Fact]
     public void They_have_a_ratio_but_decide_no_goal()
     {
-        var result = Result("produce-100b-fsync", Case(Own, Driver.Own, 1), Case("nats", Driver.Library, 5));
-        Assert.Equal(5, Ratio.OfAll(result, FigureKind.RecordsPerSecond).Single().Value);
-        Assert.Equal(Outcome.NotMeasured, Judge.Of(result, new Goal(FigureKind.RatioToPeer, 1)).Outcome);
+        var result = Result("produce-100b-fsync", Row(Own, Driver.Own, 1), Row("nats", Driver.Library, 5));
+        Assert.Equal(5, Ratio.OfAll(result).First().Value);
+        Assert.Equal(Outcome.NotMeasured, Whole(result).Verdicts[0].Outcome);
     }
 
     [Theory]
@@ -45,13 +46,13 @@ public sealed class PeerServerTests
     [Fact]
     public void A_missing_program_names_its_package() => Assert.Equal(
         "there is no no-such-server: install the Debian package some",
-        Assert.Throws<SuiteException>(() => PeerPrograms.Find("no-such-server", "some")).Message);
+        Assert.Throws<BenchException>(() => PeerPrograms.Find("no-such-server", "some")).Message);
 
     [Fact]
     public void The_rate_of_redis_benchmark_is_read()
     {
         const string Head = "\"test\",\"rps\",\"avg_latency_ms\"\n";
-        Assert.Equal(1234.5, RedisBenchmarkDriver.RequestsPerSecond(Head + "\"XADD s * v x\",\"1234.50\",\"1.2\"\n"));
-        Assert.Throws<FormatException>(() => RedisBenchmarkDriver.RequestsPerSecond(Head));
+        Assert.Equal(1234.5, RedisBenchmarkDriver.RateIn(Head + "\"XADD s * v x\",\"1234.50\",\"1.2\"\n"));
+        Assert.Throws<FormatException>(() => RedisBenchmarkDriver.RateIn(Head));
     }
 }

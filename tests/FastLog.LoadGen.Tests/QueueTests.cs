@@ -1,10 +1,10 @@
 using System.CommandLine;
 using FastLog.Load.Commands;
+using FastLog.LoadGen.Drivers;
 using FastLog.LoadGen.Queues;
-using FastLog.LoadGen.Suite;
-using FastLog.LoadGen.Suite.Runs;
-using FastLog.LoadGen.Suite.Scenarios;
-using FastLog.LoadGen.Suite.Targets;
+using FastLog.LoadGen.Scenarios;
+using FastLog.LoadGen.Targets;
+using static FastLog.LoadGen.Tests.Samples;
 
 namespace FastLog.LoadGen.Tests;
 
@@ -12,7 +12,7 @@ public sealed class QueueTests
 {
     [Fact]
     public void A_pattern_names_the_scenarios_of_queues() =>
-        Assert.Equal(QueueScenarioTable.All, SuiteOptions.Named(["queue-*"]));
+        Assert.Equal(6, Suite.OneNode.Named("queue-*").Count);
 
     [Fact]
     public void A_peer_queue_must_be_of_a_known_kind() =>
@@ -26,15 +26,9 @@ public sealed class QueueTests
             new Target(Target.OwnName, "127.0.0.1:1", [], IsPeer: false),
             PeerOption.ParseQueues(["redis=127.0.0.1:2", "rabbitmq=127.0.0.1:3,pid=4"]));
 
-        var lines = targets.Select(target => root.Parse(OwnCommandLine.Of(QueueRuns.Fit(new LoadOrder
-        {
-            Scenario = SuiteSamples.Named("queue-8w-batch"),
-            Target = target,
-            Topic = "t",
-            Run = 1,
-            RecordsCount = 600,
-            WarmupRecordsCount = 0,
-        })))).ToList();
+        var lines = targets.Select(target => new LoadOrder(Named("queue-8w-batch"), target))
+            .Select(order => QueueRuns.Fit(order with { Topic = "t", RecordsCount = 600 }))
+            .Select(order => root.Parse(OwnCommandLine.Of(order))).ToList();
 
         Assert.All(lines, line => Assert.Empty(line.Errors));
         Assert.Equal(

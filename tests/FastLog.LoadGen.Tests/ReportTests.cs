@@ -2,10 +2,12 @@ using System.Text.Json;
 using System.Xml.Linq;
 using FastLog.Load.Charts;
 using FastLog.Load.Results;
-using FastLog.LoadGen.Suite.Charts;
-using FastLog.LoadGen.Suite.Reports;
-using FastLog.LoadGen.Suite.Runs;
-using FastLog.LoadGen.Suite.Scenarios;
+using FastLog.LoadGen.Drivers;
+using FastLog.LoadGen.Reports;
+using FastLog.LoadGen.Results;
+using FastLog.LoadGen.Running;
+using static FastLog.LoadGen.Results.KnownFigures;
+using static FastLog.LoadGen.Tests.Samples;
 
 namespace FastLog.LoadGen.Tests;
 
@@ -13,49 +15,26 @@ public sealed class ReportTests
 {
     private static readonly XNamespace Svg = "http://www.w3.org/2000/svg";
 
-    [Fact]
-    public void The_report_has_the_table_the_misses_and_the_circumstances()
-    {
-        string text = Render(Sample());
-        Assert.Contains("# Benchmark of 1970-01-01 00:00 UTC", text, StringComparison.Ordinal);
-        Assert.Contains("| produce-100b-64p-fsync | own | FastLog | 1,000,000 | 100.0 | 2.50 | 0.25 |", text, StringComparison.Ordinal);
-        Assert.Contains("| 1,000.0 MB/s (disk) | 10 % |", text, StringComparison.Ordinal);
-        Assert.Contains("≥ 1,300,000 records/s ✗, ≤ 3 broker CPU s/GB ✓", text, StringComparison.Ordinal);
-        Assert.Contains("- produce-100b-64p-fsync: 1,000,000 records/s, by own; goal ≥ 1,300,000 records/s", text, StringComparison.Ordinal);
-        Assert.DoesNotContain("- produce-100b-64p-fsync: 2.50", text, StringComparison.Ordinal);
-        Assert.Contains("load average before the run 0.10 0.20 0.30; others took up to 7 % of one CPU", text, StringComparison.Ordinal);
-        Assert.Contains("the broker reported 1 (synced before every acknowledgement)", text, StringComparison.Ordinal);
-        Assert.Contains("ceiling", text, StringComparison.Ordinal);
-        Assert.Contains("![Latency](charts/latency.svg)", text, StringComparison.Ordinal);
-        Assert.Contains("Apache Kafka 4.0.0, warmed up, measured on 2 cores", text, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void What_failed_and_what_had_no_peer_is_named()
-    {
-        SuiteReport report = SuiteSamples.Report(
-            new ScenarioResult { Scenario = SuiteSamples.Named("start"), Failure = "it did not start" },
-            SuiteSamples.Result("produce-100b-acks1", SuiteSamples.Case(SuiteSamples.Own, Driver.Own, 1)));
-        string text = Render(report);
-        Assert.Contains("- start failed: it did not start", text, StringComparison.Ordinal);
-        Assert.Contains("- start: not measured; goal ≤ 0.4 s to first ack", text, StringComparison.Ordinal);
-        Assert.Contains("- produce-100b-acks1: not measured, no peer was given; goal ≥ 1.2", text, StringComparison.Ordinal);
-        Assert.Contains("failed: it did not start", TerminalTable.Render(report), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void Ratios_stand_in_report_and_table()
-    {
-        Assert.Contains("| produce-100b-64p-fsync | own | peer | 2.00 x records/s, 1.00 x broker CPU s/GB, 1.00 x p99 ms |", Render(Sample()), StringComparison.Ordinal);
-        string table = TerminalTable.Render(Sample());
-        Assert.Contains("FastLog / peer: 2.00 x records/s", table, StringComparison.Ordinal);
-        Assert.Contains("2 goals reached, 4 not:", table, StringComparison.Ordinal);
-    }
+    [Theory]
+    [InlineData("# Benchmark of 1970-01-01 00:00 UTC")]
+    [InlineData("sustained rate: 200 MB/s")]
+    [InlineData("| produce-100b-64p-fsync | FastLog | yes | 100 B | 1,000,000 | 100.0 | 2.50 |")]
+    [InlineData("| records/s ≥ 1,300,000 | 1,000,000 | NO |")]
+    [InlineData("| CPU s/GB ≤ 3.00 | 2.50 | yes |")]
+    [InlineData("| FastLog / peer | 2.00x records/s, 1.00x CPU s/GB, 1.00x p99 ms |")]
+    [InlineData("| start | s to first ack ≤ 0.40 | | not measured |")]
+    [InlineData("- start FAILED: it did not start")]
+    [InlineData("| disk | 131,072 | 5 | 1,000.0 |")]
+    [InlineData("![cpu](cpu.svg)")]
+    [InlineData("- start: about 6 s")]
+    [InlineData("FastLog.LoadGen load")]
+    public void The_report_has_figures_ratios_goals_failures_and_circumstances(string text) =>
+        Assert.Contains(text, TextOf(Sample()));
 
     [Fact]
     public void A_line_of_history_is_one_line_and_is_found_again()
     {
-        string line = ResultJson.Write(HistoryLine.Of(Sample()), isIndented: false);
+        string line = History.LineOf(Sample());
         Assert.DoesNotContain('\n', line);
         string[] lines =
         [
@@ -64,49 +43,46 @@ public sealed class ReportTests
             line.Replace("\"recordsPerSecond\":1000000", "\"recordsPerSecond\":1234567", StringComparison.Ordinal),
             "no line",
         ];
-        Assert.Equal(1_234_567, History.Last(lines, "produce-100b-64p-fsync", "own")?.RecordsPerSecond);
-        Assert.Null(History.Last(lines, "produce-100b-64p-fsync", "rdkafka"));
+        Assert.Equal(1_234_567, History.Last(lines, "produce-100b-64p-fsync", Driver.Own, RecordsPerSecond));
+        Assert.Null(History.Last(lines, "produce-100b-64p-fsync", Driver.Rdkafka, RecordsPerSecond));
     }
 
-    [Fact]
-    public async Task A_whole_run_replaces_the_kept_report_and_a_part_of_one_does_not()
+    [Theory]
+    [InlineData("suite", "artifacts/bench/report", true)]
+    [InlineData("suite --report-dir ROOT/mine", "mine", false)]
+    public void Only_a_folder_of_ours_is_replaced_and_goes_into_the_history(string line, string folder, bool isOurs)
     {
-        var folder = Directory.CreateTempSubdirectory("fastlog-reports-").FullName;
-        try
-        {
-            var (kept, passing) = (Path.Combine(folder, "kept"), Path.Combine(folder, "passing"));
-            var raw = Directory.CreateDirectory(Path.Combine(folder, "printed")).FullName;
-            var old = Path.Combine(Directory.CreateDirectory(Path.Combine(kept, "suite", "raw")).FullName, "old.txt");
-            await File.WriteAllTextAsync(old, "of the run before");
+        using var root = new FreshFolder(Path.GetTempPath());
+        using var bench = new Workbench(Read($"{line} --data-dir ROOT".Replace("ROOT", root.FolderPath)), default);
+        var old = Directory.CreateDirectory(root.Below($"{folder}/old")).FullName;
+        File.WriteAllText($"{bench.RawFolder}/broker.txt", $"log.dirs={bench.Folders[0].Below("log")}");
 
-            Assert.Equal(Path.Combine(passing, "report"), await WriteAsync(Sample()));
-            Assert.True(File.Exists(old));
+        ReportFolder.Write(Sample(), bench, root.FolderPath);
 
-            Assert.Equal(Path.Combine(kept, "suite"), await WriteAsync(WholeRun(ScenarioTable.All)));
-            Assert.False(File.Exists(old));
-            Assert.StartsWith(
-                "# Benchmark of 1970-01-01 00:00 UTC", await File.ReadAllTextAsync(Path.Combine(kept, "suite", "report.md")),
-                StringComparison.Ordinal);
-            Assert.Equal(2, (await File.ReadAllLinesAsync(Path.Combine(kept, "history.jsonl"))).Length);
-
-            Task<string> WriteAsync(SuiteReport report) => ReportFolder.WriteAsync(
-                kept, passing, report, raw, new PathScrubber(new Dictionary<string, string>()), CancellationToken.None);
-        }
-        finally
-        {
-            Directory.Delete(folder, recursive: true);
-        }
+        Assert.Equal((!isOurs, isOurs), (Path.Exists(old), Path.Exists(root.Below("perf-reports/history.jsonl"))));
+        Assert.StartsWith("# Benchmark of 1970", File.ReadAllText(root.Below($"{folder}/report.md")));
+        Assert.Equal("log.dirs=DIR/log", File.ReadAllText(root.Below($"{folder}/raw/broker.txt")));
     }
 
-    [Fact]
-    public void Only_a_full_run_of_all_its_scenarios_is_a_suite()
+    [Theory]
+    [InlineData("suite", Own, "perf-reports/suite")]
+    [InlineData("suite --quick", Own, "artifacts/bench/report")]
+    [InlineData("suite commits-50k groups-*", Own, "perf-reports/groups")]
+    [InlineData("suite groups-*", Own, "artifacts/bench/report")]
+    [InlineData("suite --cluster", Own, "perf-reports/cluster")]
+    [InlineData("suite --versus", "kafka", "perf-reports/versus")]
+    [InlineData("suite --versus", "other", "artifacts/bench/report")]
+    [InlineData("suite --headline", "kafka, defaults", "perf-reports/headline")]
+    [InlineData("suite --headline --seconds 5", "kafka, defaults", "artifacts/bench/report")]
+    [InlineData("suite --versus --publish plain usual", Own, "perf-reports/versus-plain")]
+    [InlineData("suite --versus --publish plain --records-scale 0.5", Own, "artifacts/bench/versus-plain")]
+    [InlineData("paced --cap 9", Own, "artifacts/bench/paced")]
+    public void Only_a_whole_run_replaces_a_kept_report(string line, string broker, string folder)
     {
-        Scenario[] groups = [.. ScenarioTable.All.Where(scenario => scenario.Load.IsOfGroups)];
-        Assert.Equal("suite", ReportFolder.SuiteOf(WholeRun(ScenarioTable.All)));
-        Assert.Equal("groups", ReportFolder.SuiteOf(WholeRun(groups)));
-        Assert.Null(ReportFolder.SuiteOf(WholeRun(groups.Skip(1))));
-        Assert.Null(ReportFolder.SuiteOf(WholeRun(ScenarioTable.All.Skip(1))));
-        Assert.Null(ReportFolder.SuiteOf(WholeRun(ScenarioTable.All) with { Extent = SuiteExtent.Quick }));
+        var plan = Read(line);
+        var whole = Whole([.. plan.Scenarios.Select(one => new ScenarioResult(one) { Cases = [Row(broker)] })]);
+
+        Assert.Equal(folder, ReportFolder.Of(whole with { Extent = plan.Extent }, plan.Suite));
     }
 
     [Fact]
@@ -120,18 +96,13 @@ public sealed class ReportTests
     }
 
     [Fact]
-    public void Paths_of_the_machine_are_taken_out_the_inner_first()
-    {
-        PathScrubber scrubber = new(new Dictionary<string, string> { ["/home/me"] = ".", ["/home/me/data"] = "DIR" });
-        Assert.Equal("log.dirs=DIR/log in ./perf-reports", scrubber.Clean("log.dirs=/home/me/data/log in /home/me/perf-reports"));
-    }
-
-    [Fact]
     public void Charts_are_drawings_without_anything_from_elsewhere()
     {
-        IReadOnlyList<(string File, string Title, string Text)> charts = ReportCharts.Draw(Sample(), []);
+        var charts = new ReportCharts(Sample(), []).Draw().Where(chart => chart.Value is not null)
+            .Select(chart => (File: chart.Key, Text: chart.Value!)).ToList();
         Assert.Equal(
-            ["compared.svg", "cpu.svg", "throughput-batches.svg", "latency.svg", "cpu-time-batches.svg", "cpu-time-requests.svg"],
+            ["compared.svg", "cpu.svg", "throughput-batches.svg", "cpu-time-batches.svg", "cpu-time-requests.svg",
+                "latency.svg"],
             charts.Select(chart => chart.File));
         Assert.All(charts, chart =>
         {
@@ -144,10 +115,10 @@ public sealed class ReportTests
         });
         XElement[] Of(string file, string element) =>
             [.. XDocument.Parse(charts.Single(chart => chart.File == file).Text).Descendants(Svg + element)];
-        // FastLog, the peer, a goal, disk and loopback; FastLog's and the peer's lines and one line with dots, each with a swatch.
-        Assert.Equal(5, Of("compared.svg", "rect").Length);
+        // FastLog, the peer, a goal, disk and loopback; then the open loop and its goal. Each line has a swatch.
+        Assert.Equal(5 + 2, Of("compared.svg", "rect").Length);
         Assert.Equal(2 + 2, Of("throughput-batches.svg", "polyline").Length);
-        Assert.Equal((1 + 1, 6), (Of("latency.svg", "polyline").Length, Of("latency.svg", "circle").Length));
+        Assert.Equal((1 + 1, 5), (Of("latency.svg", "polyline").Length, Of("latency.svg", "circle").Length));
         Assert.Contains(Of("latency.svg", "text"), text => text.Value == "99.9");
     }
 
@@ -172,31 +143,8 @@ public sealed class ReportTests
         Assert.All(names.Zip(names.Skip(1)), pair => Assert.True(pair.First.Y < pair.Second.Y || pair.First.End < pair.Second.Start));
     }
 
-    private static SuiteReport WholeRun(IEnumerable<Scenario> scenarios) =>
-        SuiteSamples.Report([.. scenarios.Select(scenario => new ScenarioResult { Scenario = scenario })]) with
-        {
-            Extent = SuiteExtent.Full,
-        };
-
-    private static SuiteReport Sample() => SuiteSamples.Report(
-        SuiteSamples.Result(
-            "produce-100b-64p-fsync",
-            SuiteSamples.Case(SuiteSamples.Own, Driver.Own, 1, 3, 0.5),
-            SuiteSamples.Case("peer", Driver.Own, 2)),
-        SuiteSamples.Result("open-loop-20k-fsync", SuiteSamples.Case(SuiteSamples.Own, Driver.Own, 50)),
-        new ScenarioResult
-        {
-            Scenario = SuiteSamples.Named("resident-memory"),
-            Cases =
-            [
-                new CaseResult
-                {
-                    Driver = Driver.Own,
-                    Target = SuiteSamples.Own,
-                    Runs = [SuiteSamples.Run(0) with { Seconds = 0, WatchedSeconds = 0, RecordsCount = 0, BytesCount = 0, Timeline = [], Latency = null, ResidentBytes = 300_000_000 }],
-                },
-            ],
-        });
-
-    private static string Render(SuiteReport report) => new MarkdownReport(report, [("charts/latency.svg", "Latency")]).Render();
+    private static BenchResult Sample() => Whole(
+        Result("produce-100b-64p-fsync", Row(Own, Driver.Own, 1, 3, 0.5), Row("peer", Driver.Own, 2)),
+        Result("open-loop-20k-fsync", Row(Own, Driver.Own, 50)),
+        Result("start") with { Failure = "it did not start" });
 }

@@ -1,6 +1,9 @@
-using FastLog.LoadGen.Suite.Runs;
-using FastLog.LoadGen.Suite.Scenarios;
-using FastLog.LoadGen.Suite.Targets;
+using FastLog.LoadGen.Drivers;
+using FastLog.LoadGen.Results;
+using FastLog.LoadGen.Running;
+using FastLog.LoadGen.Targets;
+using static FastLog.LoadGen.Results.KnownFigures;
+using static FastLog.LoadGen.Tests.Samples;
 
 namespace FastLog.LoadGen.Tests;
 
@@ -39,16 +42,22 @@ public sealed class RunTests
         Assert.Throws<FormatException>(() => PeerOption.ParseAll(["Kafka=a:1", "kafka=b:2"]));
 
     [Fact]
-    public void Broker_and_peers_run_in_turns()
+    public async Task Cases_run_in_turns_and_one_that_fails_leaves_the_others_running()
     {
-        Target own = new(Target.OwnName, "a:1", [1], IsPeer: false);
-        Target peer = new("peer", "b:2", [], IsPeer: true);
-        Assert.Equal(
-            [own, peer, own, peer, own, peer],
-            Interleaving.Plan(3, [Driver.Own], [own, peer]).Select(run => run.Target));
-        Assert.Equal(
-            [(1, Driver.Own, own), (1, Driver.Own, peer), (1, Driver.Rdkafka, own), (1, Driver.Rdkafka, peer), (2, Driver.Own, own)],
-            Interleaving.Plan(2, [Driver.Own, Driver.Rdkafka], [own, peer]).Select(run => (run.Number, run.Driver, run.Target)).Take(5));
+        using var bench = new Workbench(Read($"suite --data-dir {Path.GetTempPath()}"), default);
+        await using var stage = new Stage(bench, nodesCount: 0);
+        var (trial, turns) = (new Trial(stage, Named("requests")), "");
+
+        await trial.InTurnsAsync([Of("a"), Of("b"), Of("c")]);
+
+        Assert.Equal(("a1b1c1a2b2c2a3c3", "b: gone"), (turns, trial.Result.Failure));
+        Assert.Equal([3, 1, 3], trial.Result.Cases.Select(row => row.Runs.Count));
+
+        Case Of(string name) => new(name, run =>
+        {
+            turns += $"{name}{run}";
+            return (name, run) is ("b", 2) ? throw new BenchException("gone") : Task.FromResult(Run(1));
+        });
     }
 
     [Theory]
@@ -61,14 +70,14 @@ public sealed class RunTests
     [Fact]
     public void A_case_tells_the_median_of_each_figure_on_its_own()
     {
-        CaseResult measured = SuiteSamples.Case(SuiteSamples.Own, Driver.Own, 1, 4, 2);
-        Assert.Equal(500_000, measured.Median(FigureKind.RecordsPerSecond));
-        Assert.Equal(50, measured.Median(FigureKind.MegabytesPerSecond));
-        Assert.Equal(2.5, measured.Median(FigureKind.BrokerCpuSecondsPerGigabyte));
-        Assert.Equal(0.25, measured.Median(FigureKind.BrokerCpuMicrosecondsPerRecord));
-        Assert.Null(measured.Median(FigureKind.StartSeconds));
-        Assert.Equal(2, measured.Middle.Seconds);
-        Assert.Equal(0.3 / 7, measured.OthersShare!.Value, 6);
+        CaseResult measured = Row(Own, Driver.Own, 1, 4, 2);
+        Assert.Equal(500_000, measured[RecordsPerSecond]);
+        Assert.Equal(50, measured[MegabytesPerSecond]);
+        Assert.Equal(2.5, measured[BrokerCpuSecondsPerGigabyte]);
+        Assert.Equal(0.25, measured[BrokerCpuMicrosecondsPerRecord]);
+        Assert.Null(measured[StartSeconds]);
+        Assert.Equal(2, measured.Middle![Seconds]);
+        Assert.Equal(1.5, measured.Spread(RecordsPerSecond));
     }
 
     [Fact]

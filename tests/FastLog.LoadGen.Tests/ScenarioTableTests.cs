@@ -1,8 +1,11 @@
-using FastLog.LoadGen.Suite;
-using FastLog.LoadGen.Suite.Limits;
-using FastLog.LoadGen.Suite.Runs;
-using FastLog.LoadGen.Suite.Scenarios;
-using FastLog.LoadGen.Suite.Targets;
+using FastLog.Load.Commands;
+using FastLog.LoadGen.Drivers;
+using FastLog.LoadGen.Limits;
+using FastLog.LoadGen.Running;
+using FastLog.LoadGen.Scenarios;
+using FastLog.LoadGen.Targets;
+using static FastLog.LoadGen.Results.KnownFigures;
+using static FastLog.LoadGen.Tests.Samples;
 
 namespace FastLog.LoadGen.Tests;
 
@@ -13,7 +16,7 @@ public sealed class ScenarioTableTests
     [Fact]
     public void Names_are_different_and_can_be_typed()
     {
-        Scenario[] all = [.. ScenarioTable.All, .. ClusterScenarioTable.All, .. ReplayScenarioTable.All];
+        Scenario[] all = [.. OneNodeScenarios.All, .. ClusterScenarios.All, .. VersusScenarios.All.SkipLast(4)];
         Assert.Equal(all.Length, all.Select(scenario => scenario.Name).Distinct().Count());
         Assert.All(all, scenario => Assert.Matches("^[a-z0-9-]{3,24}$", scenario.Name));
         Assert.All(all, scenario => Assert.Matches("^[^\n]{10,90}$", scenario.Title));
@@ -22,7 +25,7 @@ public sealed class ScenarioTableTests
     [Fact]
     public void Every_load_of_records_moves_something_and_has_limits_to_be_held_against()
     {
-        Assert.All(ScenarioTable.All.Where(scenario => scenario.Load.IsOfRecords), scenario =>
+        Assert.All(OneNodeScenarios.All.Where(scenario => scenario.Load.HasLimits), scenario =>
         {
             Assert.True(scenario.Load.RecordsCount > scenario.Load.WarmupRecordsCount && scenario.Load.WarmupRecordsCount > 0);
             LimitShape shape = Assert.IsType<LimitShape>(LimitShape.Of(scenario.Load));
@@ -34,12 +37,12 @@ public sealed class ScenarioTableTests
 
     [Fact]
     public void Groups_and_connections_have_no_limits_of_disk_or_network() =>
-        Assert.All(ScenarioTable.All.Where(scenario => !scenario.Load.IsOfRecords), scenario => Assert.Null(LimitShape.Of(scenario.Load)));
+        Assert.All(OneNodeScenarios.All.Where(scenario => !scenario.Load.HasLimits), scenario => Assert.Null(LimitShape.Of(scenario.Load)));
 
     [Fact]
     public void Limits_are_measured_with_batches_as_large_as_were_sent()
     {
-        LoadShape load = SuiteSamples.Named("produce-100b-64p-fsync").Load;
+        LoadShape load = Named("produce-100b-64p-fsync").Load;
         Assert.Equal(new LimitShape(1080 + 61, 100, 1000, 5, IsWritten: true, IsSynced: true), LimitShape.Of(load, 1000));
         Assert.Equal(128 * 1024 + 61, LimitShape.Of(load)!.SentBytes);
     }
@@ -47,49 +50,51 @@ public sealed class ScenarioTableTests
     [Fact]
     public void What_syncs_runs_before_what_leaves_pages_to_the_kernel()
     {
-        bool[] syncs = [.. ScenarioTable.All.Where(scenario => scenario.Load.Type == LoadType.Produce).Select(scenario => scenario.Load.IsFsync)];
+        bool[] syncs = [.. OneNodeScenarios.All.Where(scenario => scenario.Load.Type == LoadType.Produce).Select(scenario => scenario.Load.IsFsync)];
         Assert.Equal(syncs.OrderByDescending(isFsync => isFsync), syncs);
     }
 
     [Fact]
     public void Memory_is_looked_at_after_all_loads() =>
         Assert.All(
-            ScenarioTable.All.SkipWhile(scenario => scenario.Load.Type != LoadType.Memory),
-            scenario => Assert.False(scenario.Load.IsLoad));
+            OneNodeScenarios.All.SkipWhile(scenario => scenario.Name != "resident-memory"),
+            scenario => Assert.Equal(LoadType.None, scenario.Load.Type));
 
     [Theory]
-    [InlineData("produce-100b-fsync", nameof(FigureKind.RecordsPerSecond), 3_000_000, true)]
-    [InlineData("produce-100b-64p-fsync", nameof(FigureKind.RecordsPerSecond), 1_300_000, false)]
-    [InlineData("produce-1kb", nameof(FigureKind.BrokerCpuSecondsPerGigabyte), 0.6, false)]
-    [InlineData("requests-fsync", nameof(FigureKind.BrokerCpuMicrosecondsPerRecord), 15, false)]
-    [InlineData("requests-64c-fsync", nameof(FigureKind.RecordsPerSecond), 80_000, true)]
-    [InlineData("open-loop-20k-fsync", nameof(FigureKind.MaxMs), 20, false)]
-    [InlineData("commits-50k", nameof(FigureKind.RecordsPerSecond), 49_500, false)]
-    [InlineData("groups-consumer", nameof(FigureKind.BrokerCpus), 0.25, false)]
-    [InlineData("resident-memory", nameof(FigureKind.ResidentMegabytes), 250, false)]
-    [InlineData("start", nameof(FigureKind.StartSeconds), 0.4, false)]
+    [InlineData("produce-100b-fsync", nameof(RecordsPerSecond), 3_000_000, true)]
+    [InlineData("produce-100b-64p-fsync", nameof(RecordsPerSecond), 1_300_000, false)]
+    [InlineData("produce-1kb", nameof(BrokerCpuSecondsPerGigabyte), 0.6, false)]
+    [InlineData("requests-fsync", nameof(BrokerCpuMicrosecondsPerRecord), 15, false)]
+    [InlineData("requests-64c-fsync", nameof(RecordsPerSecond), 80_000, true)]
+    [InlineData("open-loop-20k-fsync", nameof(MaxMs), 20, false)]
+    [InlineData("commits-50k", nameof(RecordsPerSecond), 49_500, false)]
+    [InlineData("groups-consumer", nameof(BrokerCpus), 0.25, false)]
+    [InlineData("resident-memory", nameof(ResidentMegabytes), 250, false)]
+    [InlineData("start", nameof(StartSeconds), 0.4, false)]
     public void Goals_are_those_that_were_set(string scenario, string kind, double bound, bool isForOwnGenerator) =>
-        Assert.Contains(new Goal(Enum.Parse<FigureKind>(kind), bound, isForOwnGenerator), SuiteSamples.Named(scenario).Goals);
+        Assert.Contains(
+            (kind, bound, isForOwnGenerator),
+            Named(scenario).Goals.Select(goal => (goal.Kind.Key, goal.Bound, goal.IsForOwnGenerator)));
 
     [Fact]
     public void A_goal_is_a_floor_for_speed_and_a_ceiling_for_cost()
     {
-        Goal speed = new(FigureKind.RecordsPerSecond, 100);
-        Goal cost = new(FigureKind.P99Ms, 2);
+        Goal speed = new(RecordsPerSecond, 100);
+        Goal cost = new(P99Ms, 2);
         Assert.Equal((true, true, false), (speed.IsReachedBy(101), speed.IsReachedBy(100), speed.IsReachedBy(99)));
         Assert.Equal((false, true, true), (cost.IsReachedBy(2.1), cost.IsReachedBy(2), cost.IsReachedBy(0)));
-        Assert.Equal("≥ 100 records/s", speed.Text);
-        Assert.Equal("≤ 2 p99 ms", cost.Text);
+        Assert.Equal("records/s ≥ 100", speed.Text);
+        Assert.Equal("p99 ms ≤ 2.00", cost.Text);
     }
 
     [Fact]
     public void Scenarios_asked_for_by_name_keep_the_order_of_the_table()
     {
-        Assert.Equal(["produce-1kb", "start"], SuiteOptions.Named(["start", "produce-1kb"]).Select(scenario => scenario.Name));
-        Assert.Equal(ScenarioTable.All, SuiteOptions.Named([]));
-        Assert.Equal(["leader-kills"], SuiteOptions.Named(["leader-kills"], isOfCluster: true).Select(scenario => scenario.Name));
-        Assert.Throws<FormatException>(() => SuiteOptions.Named(["leader-kills"]));
-        Assert.Contains("'nope'", Assert.Throws<FormatException>(() => SuiteOptions.Named(["start", "nope"])).Message, StringComparison.Ordinal);
+        Assert.Equal(["produce-1kb", "start"], Suite.OneNode.Named(["start", "produce-1kb"]).Select(scenario => scenario.Name));
+        Assert.Equal(OneNodeScenarios.All, Suite.OneNode.Named([]));
+        Assert.Equal(["leader-kills"], Suite.Cluster.Named("leader-kills").Select(scenario => scenario.Name));
+        Assert.Throws<FormatException>(() => Suite.OneNode.Named(["leader-kills"]));
+        Assert.Contains("'nope'", Assert.Throws<FormatException>(() => Suite.OneNode.Named(["start", "nope"])).Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -139,10 +144,22 @@ public sealed class ScenarioTableTests
     public void Rdkafka_is_told_the_same(string scenario, string expected) =>
         Assert.Equal(expected, string.Join(' ', RdkafkaCommandLine.Of(Order(scenario))));
 
-    private static LoadOrder Order(string scenario) => new()
+    [Fact]
+    public void The_generator_understands_the_command_line_of_every_load()
     {
-        Scenario = SuiteSamples.Named(scenario),
-        Target = new Target("peer", "host:1", [5], IsPeer: true),
+        var generator = LoadCommands.Bench();
+        var loads = Suite.Tracked.SelectMany(suite => suite.Scenarios)
+            .Where(scenario => scenario.Load.Type is not (LoadType.None or LoadType.Trickle));
+
+        Assert.All(loads.Select(scenario => Order(scenario.Name) with { Duration = Extent.Quick.ReplayTime }), order =>
+        {
+            Assert.Empty(generator.Parse(OwnCommandLine.Of(order)).Errors);
+            Assert.Empty(generator.Parse(OwnCommandLine.Filling(order)).Errors);
+        });
+    }
+
+    private static LoadOrder Order(string scenario) => new(Named(scenario), new("peer", "host:1", [5], IsPeer: true))
+    {
         Topic = "t",
         Run = 1,
         RecordsCount = 70,

@@ -1,141 +1,96 @@
-using FastLog.LoadGen.Suite;
-using FastLog.LoadGen.Suite.Judging;
-using FastLog.LoadGen.Suite.Reports;
-using FastLog.LoadGen.Suite.Runs;
-using FastLog.LoadGen.Suite.Scenarios;
-using FastLog.LoadGen.Suite.Targets;
-using static FastLog.LoadGen.Tests.SuiteSamples;
+using FastLog.LoadGen.Drivers;
+using FastLog.LoadGen.Limits;
+using FastLog.LoadGen.Scenarios;
+using FastLog.LoadGen.Targets;
+using static FastLog.LoadGen.Results.KnownFigures;
+using static FastLog.LoadGen.Tests.Samples;
 
 namespace FastLog.LoadGen.Tests;
 
 public sealed class VersusTests
 {
-    [Fact]
-    public void Production_loads_come_first_and_only_defaults_spare_the_peer_its_syncs()
-    {
-        var options = Read("--versus --peer kafka=127.0.0.1:1 --peer-cluster kafka=127.0.0.1:2");
-        var own = new Target(Own, "127.0.0.1:3", [], IsPeer: false);
-        Assert.Equal(32, options.Scenarios.Count);
-        Assert.Equal(
-            ProductionScenarioTable.All.Concat(ReplayScenarioTable.All),
-            options.Scenarios.Take(28),
-            (one, other) => one.Load == other.Load);
-        var unequal = options.Scenarios.Where(scenario =>
-            SuiteTopics.IsSynced(own, scenario.Load) != SuiteTopics.IsSynced(options.PeerClusters[0], scenario.Load));
-        Assert.Equal(
-            options.Scenarios.Where(scenario => scenario.Title.EndsWith("defaults", StringComparison.Ordinal)),
-            unequal);
-        Assert.All(unequal, scenario => Assert.True(SuiteTopics.IsSynced(own, scenario.Load)));
-        Assert.Equal(
-            [
-                "bulk", "usual", "lone", "crowd", "keyed", "small-records", "steady", "steady-retention",
-                "steady-backlog", "replay-3n-64p-16k", "replay-3n-1000p-1k",
-            ],
-            options.Scenarios.Where(ClusterScenarioTable.Has).Select(scenario => scenario.Name));
-    }
+    private static readonly Target Ours = new(Own, "127.0.0.1:3", [], IsPeer: false);
+    private static readonly Target Kafka = PeerOption.Parse("kafka=127.0.0.1:1");
 
     [Fact]
-    public void Beside_a_cluster_a_peer_is_a_cluster() =>
-        Assert.Single(Read("--cluster --peer kafka=127.0.0.1:1").PeerClusters);
+    public void Only_defaults_spare_the_peer_its_syncs() => Assert.All(VersusScenarios.All, scenario =>
+    {
+        var own = new LoadOrder(scenario, Ours).FlushMessages;
+        var isAtDefaults = scenario.Title.EndsWith("defaults", StringComparison.Ordinal);
+
+        Assert.Equal(isAtDefaults ? (1, null) : (own, own), (own, new LoadOrder(scenario, Kafka).FlushMessages));
+    });
+
+    [Fact]
+    public void The_headline_has_a_peer_with_its_defaults_and_with_syncs() => Assert.Equal(
+        [(Own, null), ("kafka, defaults", null), ("kafka, flush.messages=1", 1)],
+        LoadOrder.OfRound(Named("small-16k-3n"), [Ours, Kafka], Read("suite --headline"))
+            .Select(order => (order.Target.Name, order.FlushMessages)));
 
     [Theory]
-    [InlineData("--versus --cluster")]
-    [InlineData("--cluster --peer-nats")]
-    [InlineData("--peer-cluster kafka=127.0.0.1:1")]
-    [InlineData("--peer-redis --peer-queue redis=127.0.0.1:1")]
-    public void Options_that_contradict_each_other_are_refused(string line) =>
-        Assert.Throws<FormatException>(() => Read(line));
+    [InlineData("small-16k-1n", 1, 300)]
+    [InlineData("small-16k-3n", 1, 100)]
+    [InlineData("small-16k-3n", 3, 300)]
+    [InlineData("requests", 1, 999)]
+    public void A_timed_load_leaves_a_quarter_of_the_free_space(string name, int disksCount, long count) =>
+        Assert.Equal(
+            count, new LoadOrder(Named(name), Ours) { RecordsCount = 999 }.Within(44_000, disksCount).RecordsCount);
+
+    [Theory]
+    [InlineData("usual", 1, 1.5)]
+    [InlineData("usual", 3, 0.5)]
+    [InlineData("usual-1n", 3, 0.5)]
+    public void A_load_is_held_against_the_disks_of_its_nodes(string name, int disksCount, double share) =>
+        Assert.Equal(share, Run(1).OnDisks(Named(name), 200, disksCount)[DiskShare]);
+
+    [Theory]
+    [InlineData("replay-64p-16k", 0.55, "kafka", "of disk ≥ 90 % | 91 % | yes")]
+    [InlineData("replay-64p-16k", 0.56, "kafka", "of disk ≥ 90 % | 89 % | NO")]
+    [InlineData("replay-200c-single", 1, "kafka", "CPU µs/request ≤ 15.0 | 25.0 | NO")]
+    [InlineData("replay-1000p-1k", 1, "Kafka", "records/s ≥ 2.00x kafka | 4.00x | yes")]
+    [InlineData("replay-1000p-1k", 1, "other", "records/s ≥ 2.00x kafka | | not measured")]
+    [InlineData("steady", 1, "kafka", "p99 ms ≤ 1.00x kafka | 1.00x | yes")]
+    [InlineData("tls-1n", 1, "FastLog-TLS", "FastLog-TLS: records/s ≥ 0.75x FastLog | 0.25x | NO")]
+    public void Goals_are_judged(string scenario, double seconds, string peer, string row) =>
+        Assert.Contains(row, TextOf(Whole(Result(scenario, Row(Own, Run(seconds)), Row(peer, Run(4))))));
+
+    [Theory]
+    [InlineData(6, "1.50x steady | 1.50x | yes")]
+    [InlineData(6.4, "1.50x steady | 1.60x | NO")]
+    public void A_disturbed_load_is_held_against_the_steady_one(double p99Ms, string row) =>
+        Assert.Contains(row, TextOf(Whole(
+            Result("steady", Row(Own, Run(1))), Result("steady-backlog", Row(Own, Run(1).With(P99Ms, p99Ms))))));
+
+    [Theory]
+    [InlineData(0.5, 0.3, 0, "neither, disk at 50 %, cores at 30 %; the disk wrote 96 % of the 125 MB/s that it takes "
+        + "in bare commits of 156 KB")]
+    [InlineData(0.9, 0.3, 0, "disk")]
+    [InlineData(0.9, 0.9, 0, "disk and cores")]
+    [InlineData(0.5, 0.9, 1.5, "cores; others took 150 % of a core")]
+    public void The_report_says_what_was_at_its_limit(double disk, double cores, double others, string limit)
+    {
+        var run = Run(1).With(DeviceShare, disk).With(CoresShare, cores).With(OthersCpuShare, others);
+        var result = Result("usual", Row(Own, run)) with { BareCommits = new(155_648, 125) };
+
+        Assert.Contains($"At its limit in usual: {limit}\n", TextOf(Whole(result)));
+    }
+
+    [Theory]
+    [InlineData(1, 4096)]
+    [InlineData(308_000, 155_648)]
+    [InlineData(40_000_000, 8 << 20)]
+    public void A_bare_commit_is_half_of_what_is_in_flight(int inFlightBytes, int commitBytes) =>
+        Assert.Equal(commitBytes, CommitProbe.CommitBytesOf(inFlightBytes));
 
     [Fact]
-    public void Rdkafka_decides_and_the_table_closes_the_run()
+    public void A_row_says_what_was_acknowledged_and_what_reached_the_device()
     {
-        var report = Report(Result(
-            "produce-100b-fsync", Case(Own, Driver.Own, 1), Case("kafka", Driver.Own, 1),
-            Case(Own, Driver.Rdkafka, 1, 2, 0.8), Case("kafka", Driver.Rdkafka, 4)));
-        Assert.Equal(
-            [(Own, "1,000,000", "75 %"), ("kafka", "250,000", "-")],
-            VersusRows.Of(report.Versus.Single()).Select(row => (row[1], row[5], row[^1])));
+        var run = Run(1).SyncedIn(TimeSpan.FromSeconds(1.5));
+        run.TopicFlushMessages = $"{long.MaxValue}";
+
         Assert.Contains(
-            "| 4.00x kafka | speed ≥ 2x ✓, CPU ≤ 0.4x ✗ | no |",
-            new MarkdownReport(report, []).Render(), StringComparison.Ordinal);
-        Assert.Matches("✗  no +neither[^\n]*\n$", TerminalTable.Render(report));
-        Assert.Contains("4.00x kafka", TableRows.Of(report).ElementAt(2));
+            "| kafka | no | 100 B | 1,000,000 | 100.0 | 2.50 | 0.25 | 4.00 | 40.0 | 10,000 | 25.0 | 0.50 | 120.0 "
+            + "| 20.0 | 500 | 60 % | 30 % | 10 % | 50 % |",
+            TextOf(Whole(Result("replay-64p-16k", Row("kafka", run)))));
     }
-
-    [Fact]
-    public void An_open_loop_is_compared_by_its_latency()
-    {
-        var slow = Run(1) with { Latency = Run(1).Latency! with { P99Ms = 12 }, Broker = null };
-        var verdict = Report(Result(
-            "open-loop-20k-fsync", Case(Own, Driver.Own, 1), Case("kafka", Driver.Own) with { Runs = [slow] }))
-            .Versus.Single();
-        Assert.Equal(3, verdict.SpeedRatio);
-        Assert.Equal([Outcome.NotReached, Outcome.NotMeasured], verdict.Parts.Select(part => part.Outcome));
-    }
-
-    [Fact]
-    public void A_scenario_that_failed_reaches_nothing()
-    {
-        var result = Result("requests-fsync", Case(Own, Driver.Own, 1), Case("kafka", Driver.Own, 50));
-        Assert.Equal(Outcome.Reached, Report(result).Versus.Single().Outcome);
-        Assert.Equal(Outcome.NotMeasured, Report(result with { Failure = "it ended" }).Versus.Single().Outcome);
-    }
-
-    [Theory]
-    [InlineData("kafka", "versus")]
-    [InlineData("other", null)]
-    public void Only_a_run_beside_kafka_replaces_the_kept_report(string peer, string? folder)
-    {
-        CaseResult[] cases = [Case(Own, Driver.Own, 1), Case(peer, Driver.Own, 1)];
-        var report = Report([.. VersusTable.All.Select(scenario =>
-            new ScenarioResult { Scenario = scenario, Cases = cases })]);
-        Assert.Equal(folder, ReportFolder.SuiteOf(report with { Extent = SuiteExtent.Full }));
-    }
-
-    [Fact]
-    public void An_earlier_build_syncs_wherever_the_measured_one_does()
-    {
-        var own = new Target(Own, "127.0.0.1:3", [], IsPeer: false);
-        var earlier = own with { Name = Target.EarlierName, IsPeer = true, IsEarlierBuild = true };
-        Assert.All(VersusTable.All, scenario =>
-            Assert.Equal(SuiteTopics.IsSynced(own, scenario.Load), SuiteTopics.IsSynced(earlier, scenario.Load)));
-        Assert.Throws<FormatException>(() => Read("--versus --earlier old --peer earlier=127.0.0.1:1"));
-    }
-
-    [Theory]
-    [InlineData("--scenario queue-1w-single --scenario requests-fsync", "queue-1w-single")]
-    [InlineData("--scenario tls-handshakes --scenario acls-requests", "tls-handshakes, acls-requests")]
-    [InlineData("--scenario start", "start")]
-    [InlineData("--cluster --scenario leader-kills", "leader-kills")]
-    public void Scenarios_that_ignore_an_earlier_build_are_named(string line, string names)
-    {
-        Assert.Equal($"These scenarios ignore --earlier: {names}.", Read($"--earlier old {line}").EarlierIgnoredNote());
-        Assert.Null(Read(line).EarlierIgnoredNote());
-    }
-
-    [Fact]
-    public void Scenarios_that_run_an_earlier_build_need_no_note() =>
-        Assert.Null(Read("--earlier old --scenario requests-fsync").EarlierIgnoredNote());
-
-    [Fact]
-    public void Each_node_of_a_cluster_can_have_a_disk_of_its_own()
-    {
-        var options = Read("--versus --data-dir /a --node-dir /b --node-dir /c");
-        var nodes = BrokerSettings.OfCluster(["h:1", "h:2", "h:3"], [options.DataFolder, .. options.NodeFolders]);
-        Assert.Equal(
-            ["log.dirs=/a/node-1", "log.dirs=/b/node-2", "log.dirs=/c/node-3"],
-            nodes.SelectMany(settings => settings).Where(one => one.StartsWith("log.dirs", StringComparison.Ordinal)));
-        Assert.Throws<FormatException>(() => Read("--versus --node-dir /b"));
-    }
-
-    [Theory]
-    [InlineData("usual", 375)]
-    [InlineData("usual-1n", 125)]
-    public void A_load_is_held_against_the_disks_of_its_nodes(string name, double megabytesPerSecond)
-    {
-        var load = VersusTable.All.Single(scenario => scenario.Name == name).Load;
-        Assert.Equal(megabytesPerSecond, new Capacity(125, 2) { DisksCount = 3 }.Of(load).DiskMegabytesPerSecond);
-    }
-
-    private static SuiteOptions Read(string line) => SuiteCommand.Read(SuiteCommand.Create().Parse(line));
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using FastLog.LoadGen.Running;
 using FastLog.LoadGen.Storage.Disk;
 using FastLog.LoadGen.Storage.Measuring;
 using FastLog.Storage;
@@ -39,7 +40,7 @@ internal static class AppendCommand
 
     private static void Run(string parent, int rounds, int megabytes, int batchBytes, int inFlight)
     {
-        using ScratchFolder folder = new(parent);
+        using FreshFolder folder = new(parent);
         byte[] batch = BenchBatches.Make(batchBytes, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
         int batches = Math.Max(1, (int)(megabytes * 1_000_000L / batch.Length));
         double roundMegabytes = (double)batches * batch.Length / 1_000_000;
@@ -68,9 +69,9 @@ internal static class AppendCommand
         report.Print();
     }
 
-    private static (double Seconds, double BatchesPerSync) Ours(ScratchFolder folder, int round, byte[] batch, int batches, int inFlight)
+    private static (double Seconds, double BatchesPerSync) Ours(FreshFolder folder, int round, byte[] batch, int batches, int inFlight)
     {
-        string path = folder.File($"ours-{round}");
+        string path = folder.Below($"ours-{round}");
         LogDirectory directory = BenchDirectory.Open(path);
         using DurableGate gate = new();
         var log = BenchDirectory.OpenLogs(directory, 1, new LogConfig())[0];
@@ -91,9 +92,9 @@ internal static class AppendCommand
         return (seconds, batchesPerSync);
     }
 
-    private static double Raw(ScratchFolder folder, byte[] batch, int batches, double batchesPerSync)
+    private static double Raw(FreshFolder folder, byte[] batch, int batches, double batchesPerSync)
     {
-        using RawFile file = new(folder.DirectoryPath);
+        using RawFile file = new(folder.FolderPath);
         long begin = Stopwatch.GetTimestamp();
         for (int i = 0; i < batches; i++)
         {

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Diagnostics;
 using System.Reflection;
 using System.Text.Json;
+using FastLog.LoadGen.Running;
 using FastLog.LoadGen.Storage.Disk;
 using FastLog.LoadGen.Storage.Measuring;
 using FastLog.Storage;
@@ -43,8 +44,8 @@ internal static class IdleCommand
 
     private static async Task<int> RunAsync(string parent, int rounds, int count)
     {
-        using ScratchFolder folder = new(parent);
-        string path = folder.File("idle");
+        using FreshFolder folder = new(parent);
+        string path = folder.Below("idle");
         Opened? made = await StartAsync(path, count, "--fill");
         Report report = new($"idle, {count} partitions with one batch each, {rounds} rounds");
         for (int round = 0; made is not null && round < rounds; round++)

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using FastLog.LoadGen.Running;
 using FastLog.LoadGen.Storage.Disk;
 using FastLog.LoadGen.Storage.Measuring;
 using FastLog.Storage;
@@ -30,7 +31,7 @@ internal static class PartitionsCommand
 
     private static void Run(string parent, int rounds, int count, string? only)
     {
-        using ScratchFolder folder = new(parent);
+        using FreshFolder folder = new(parent);
         byte[] batch = BenchBatches.Make(1, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
         using DurableGate gate = new();
         List<LogDirectory> directories = [];
@@ -76,9 +77,9 @@ internal static class PartitionsCommand
     }
 
     private static Action OurWay(
-        ScratchFolder folder, DurableGate gate, int count, byte[] batch, List<LogDirectory> directories, bool hasJournal)
+        FreshFolder folder, DurableGate gate, int count, byte[] batch, List<LogDirectory> directories, bool hasJournal)
     {
-        LogDirectory directory = BenchDirectory.Open(folder.File($"ours-{directories.Count}"), hasJournal);
+        LogDirectory directory = BenchDirectory.Open(folder.Below($"ours-{directories.Count}"), hasJournal);
         directories.Add(directory);
         PartitionLog[] logs = BenchDirectory.OpenLogs(directory, count, new LogConfig());
         Array.ForEach(logs, log => log.Listener = gate);

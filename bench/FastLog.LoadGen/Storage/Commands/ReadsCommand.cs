@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using FastLog.LoadGen.Running;
 using FastLog.LoadGen.Storage.Disk;
 using FastLog.LoadGen.Storage.Measuring;
 using FastLog.Storage;
@@ -26,8 +27,8 @@ internal static class ReadsCommand
 
     private static void Run(string parent, int rounds, double gigabytes, int reads)
     {
-        using ScratchFolder folder = new(parent);
-        LogDirectory directory = BenchDirectory.Open(folder.File("reads"));
+        using FreshFolder folder = new(parent);
+        LogDirectory directory = BenchDirectory.Open(folder.Below("reads"));
         LogConfig config = new() { FlushMessages = long.MaxValue, MessageTimestampAfterMaxMs = long.MaxValue };
         PartitionLog log = BenchDirectory.OpenLogs(directory, 1, config)[0];
         long firstMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();

@@ -1,3 +1,5 @@
+using FastLog.LoadGen.Running;
+
 namespace FastLog.LoadGen.Storage.Disk;
 
 /// <summary>Ways to make one small write in each of many files durable, with bare system calls.</summary>
@@ -8,14 +10,14 @@ internal sealed class RawRounds : IDisposable
     private readonly byte[] _batch;
     private readonly byte[] _all;
 
-    public RawRounds(ScratchFolder folder, int count, byte[] batch)
+    public RawRounds(FreshFolder folder, int count, byte[] batch)
     {
         _batch = batch;
-        _files = [.. Enumerable.Range(0, count).Select(_ => new RawFile(folder.DirectoryPath))];
+        _files = [.. Enumerable.Range(0, count).Select(_ => new RawFile(folder.FolderPath))];
         _all = new byte[(long)count * batch.Length];
         for (int i = 0; i < count; i++)
             batch.CopyTo(_all, i * batch.Length);
-        _journal = new RawFile(folder.DirectoryPath, Math.Max(1 << 20, 2L * _all.Length)) { LengthMax = _all.Length };
+        _journal = new RawFile(folder.FolderPath, Math.Max(1 << 20, 2L * _all.Length)) { LengthMax = _all.Length };
     }
 
     /// <summary>All written, then synced one file at a time by so many threads.</summary>

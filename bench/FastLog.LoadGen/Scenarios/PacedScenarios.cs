@@ -1,0 +1,40 @@
+using FastLog.LoadGen.Drivers.Paced;
+using FastLog.LoadGen.Results;
+using static FastLog.LoadGen.Results.KnownFigures;
+
+namespace FastLog.LoadGen.Scenarios;
+
+/// <summary>Latency at fixed shares of a disk's cap, calm and disturbed.</summary>
+internal static class PacedScenarios
+{
+    public const string Rates = "rates";
+
+    private static readonly LoadShape Usual = new(LoadType.Paced)
+    {
+        PartitionsCount = PacedLoad.PartitionsCount,
+        RecordSizeBytes = 1000,
+        PeerSync = PeerSync.Both,
+    };
+
+    private static readonly Figure[] Shown =
+        [OfferedMegabytesPerSecond, MegabytesPerSecond, P50Ms, P99Ms, CatchUpRate, DiskReadRate, Seconds];
+
+    public static IReadOnlyList<Scenario> All { get; } =
+    [
+        Row(Rates, 1, "one node"),
+        Row("late", 1, "a late consumer", Disturbance.LateConsumer),
+        Row("late-cold", 1, "a late consumer, cache dropped", Disturbance.LateColdConsumer),
+        Row("rolls", 1, "rolls with retention", Disturbance.Retention),
+        Row("replicated", 3, "three nodes"),
+        Row("rebuild", 3, "three nodes, a replica is rebuilt", Disturbance.RebuiltReplica),
+    ];
+
+    /// <summary>A variant for each of these shares of the cap, or else for the usual ones.</summary>
+    public static IEnumerable<Scenario> AtRates(Scenario scenario, int cap, int[] percents) =>
+        from percent in percents.Length > 0 ? percents : scenario.Name == Rates ? [8, 20, 40, 60, 80, 100] : [40]
+        let rate = cap * percent / 100.0
+        select scenario with { Title = $"{rate:0.##} MB/s, {scenario.Title}", Load = Usual with { Offered = rate } };
+
+    private static Scenario Row(string name, int nodesCount, string title, Disturbance beside = Disturbance.None) =>
+        new(name, title, Usual) { Cluster = new(nodesCount), Disturbance = beside, Figures = Shown, Compared = [] };
+}
