@@ -238,6 +238,11 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, CommitJournal?
             }
         }
 
+        if (_plan.RoundSeconds > 0)
+        {
+            _writeOuts.LimitTo(split.SmallBytes);
+        }
+
         DivideSmall(ref split, forJournal);
 
         // After a round and not before it, so that an append on a quiet disk is still committed at once.

@@ -26,7 +26,7 @@ internal sealed class WriteOutQueue
     {
         var keptBytesMax = _due.Count > 0 ? RoundsPerStepMax * (pieceBytes + sizeInBytes) : pieceBytes;
         AllowedBytes =
-            Math.Clamp(AllowedBytes, -2L * pieceBytes, keptBytesMax) + (long)(AllowancePerByte * sizeInBytes);
+            Math.Clamp(AllowedBytes, -2L * (pieceBytes + sizeInBytes), keptBytesMax) + (long)(AllowancePerByte * sizeInBytes);
         foreach (var log in logs)
         {
             if (log.JournaledBytes >= pieceBytes && _queued.Add(log))
@@ -35,6 +35,10 @@ internal sealed class WriteOutQueue
             }
         }
     }
+
+    /// <summary>A round begins that waits for its write-out, so it must not make up for earlier rounds.</summary>
+    public void LimitTo(long roundBytes) =>
+        AllowedBytes = Math.Min(AllowedBytes, (long)(AllowancePerByte * roundBytes));
 
     /// <summary>A log's segment is about to be synced, for whatever reason.</summary>
     public void NoteSync(LogCommits log) => AllowedBytes -= log.JournaledBytes;

@@ -44,6 +44,39 @@ public sealed class WriteOutQueueTests
         Assert.False(_queue.HasStep);
     }
 
+    [Fact]
+    public void A_round_that_waits_for_write_out_does_not_make_up_for_earlier_rounds()
+    {
+        for (var round = 0; round < 2 * RoundsPerPiece; round++)
+        {
+            Commit();
+        }
+
+        var roundBytes = LogsCount * Batch.Length;
+        Assert.True(_queue.AllowedBytes > 4 * roundBytes);
+
+        _queue.LimitTo(roundBytes);
+
+        Assert.InRange(Take().Sum(log => log.JournaledBytes), roundBytes, 2 * roundBytes);
+    }
+
+    [Fact]
+    public void Write_out_rests_for_a_round_after_other_syncs_have_written_more_than_that()
+    {
+        for (var round = 0; round < 2 * RoundsPerPiece; round++)
+        {
+            Commit();
+        }
+
+        Array.ForEach(_stand.Logs[..(LogsCount / 2)], log => _queue.NoteSync(log.Commits));
+        Commit();
+        Assert.False(_queue.HasStep);
+
+        Commit();
+        Commit();
+        Assert.True(_queue.HasStep);
+    }
+
     private void Commit()
     {
         Array.ForEach(_stand.Logs, log => log.Append(new([.. Batch]), AppendOrigin.Client, leaderEpoch: 0));
