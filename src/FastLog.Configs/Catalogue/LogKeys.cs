@@ -76,8 +76,9 @@ internal static class LogKeys
             + "are read from there and written in large pieces; 0 writes each append at once. The default "
             + "follows the machine, and all directories share 1/32 of its memory at most.").Used(),
         BooleanKey("log.direct.write.enable", "true", Low, ReadOnly,
-            "FastLog's own: whether a busy partition is written past the page cache at high rates or near the "
-            + "disk's limit. That saves CPU and IOPS, and a consumer that starts later reads from the disk.").Used(),
+            "FastLog's own: whether a busy partition is written past the page cache on a follower, at high "
+            + "rates or near the disk's limit. That saves CPU and IOPS, and a consumer that starts later reads from "
+            + "the disk.").Used(),
         IntKey("log.index.cache.bytes", "33554432", AtLeast(0), Low, ReadOnly,
             "FastLog's own: the most memory in each log directory for the index pages that fetches search.").Used(),
         IntKey("num.sync.threads.per.data.dir", "16", Between(1, 256), Low, ReadOnly,

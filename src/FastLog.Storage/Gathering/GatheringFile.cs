@@ -269,13 +269,13 @@ internal sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadabl
 
     // In proportion to the file, or many small logs would reserve far more than they hold. Direct writes get
     // whole extents soon, since each reservation costs requests that a device at its limit lacks.
-    private long AheadBytes(long position, long writeBytes) => Math.Clamp(
-        Math.Clamp(
-            _isDirect ? 8 * position : position / 4,
-            ReservedWritesMin * writeBytes,
-            Math.Max(ExtentBytes, (_isDirect ? ReservedDirectWritesMax : ReservedWritesMax) * writeBytes)),
-        ReserveBytesMin,
-        ReserveBytesMax);
+    private long AheadBytes(long position, long writeBytes)
+    {
+        var isDiskBusy = _isDirect && device.CachedFrom > Readers.None;
+        var bytesMax = Math.Max(ExtentBytes, (isDiskBusy ? ReservedDirectWritesMax : ReservedWritesMax) * writeBytes);
+        var bytes = Math.Clamp(isDiskBusy ? 8 * position : position / 4, ReservedWritesMin * writeBytes, bytesMax);
+        return Math.Clamp(bytes, ReserveBytesMin, ReserveBytesMax);
+    }
 
     private static long WholeBlocks(long length) => (length + BlockBytes - 1) / BlockBytes * BlockBytes;
 
