@@ -15,9 +15,11 @@ internal static class Remarks
     // The kernel's own threads, which write pages back, take less than this.
     private const double DisturbedShareMin = 0.3;
 
-    /// <summary>As the broker itself answered; empty where it was not asked.</summary>
+    /// <summary>As the broker answered; empty where it was not asked, or the load writes no records.</summary>
     public static string Syncs(Scenario scenario, CaseResult row) =>
-        scenario.Load.IsReading || row.Middle?.TopicFlushMessages is not { } told ? "" : told == "1" ? "yes" : "no";
+        scenario.Load is { HasRecords: true, IsReading: false } && row.Middle?.TopicFlushMessages is { } told
+            ? told == "1" ? "yes" : "no"
+            : "";
 
     public static bool MissedItsRate(CaseResult row) =>
         row[MegabytesPerSecond] < CompleteShareMin * row[OfferedMegabytesPerSecond];
