@@ -27,12 +27,12 @@ public sealed class UploadBacklogTests
             client.Produce("t", batch, 0);
         }
 
-        // The quota lets the first segment pass before it is in debt. That upload may be urgent for a moment.
+        // The quota lets the first segment pass before it is in debt.
         var device = broker.Server.Replicas.Find("t", 0)!.Disk.Device;
-        await Wait.UntilAsync(() => Uploads() is { Urgency: 0 } calm && calm.SizeInBytes >= 8 * batch.Length);
+        Wait.Until(() => device.Backlogs[(int)BacklogKind.Uploads].SizeInBytes >= 8 * batch.Length);
 
-        Assert.InRange(Uploads().SizeInBytes, 8 * batch.Length, 10 * batch.Length);
-
-        Backlog Uploads() => device.Backlogs[(int)BacklogKind.Uploads];
+        var backlog = device.Backlogs[(int)BacklogKind.Uploads];
+        Assert.InRange(backlog.SizeInBytes, 8 * batch.Length, 10 * batch.Length);
+        Assert.Equal(0, backlog.Urgency);
     }
 }
