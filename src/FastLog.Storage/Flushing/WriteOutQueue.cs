@@ -25,8 +25,8 @@ internal sealed class WriteOutQueue
     public void NoteJournaled(List<LogCommits> logs, long sizeInBytes, int pieceBytes)
     {
         var keptBytesMax = _due.Count > 0 ? RoundsPerStepMax * (pieceBytes + sizeInBytes) : pieceBytes;
-        AllowedBytes =
-            Math.Clamp(AllowedBytes, -2L * (pieceBytes + sizeInBytes), keptBytesMax) + (long)(AllowancePerByte * sizeInBytes);
+        var aheadBytesMax = 2 * (pieceBytes + sizeInBytes);
+        AllowedBytes = Math.Clamp(AllowedBytes, -aheadBytesMax, keptBytesMax) + (long)(AllowancePerByte * sizeInBytes);
         foreach (var log in logs)
         {
             if (log.JournaledBytes >= pieceBytes && _queued.Add(log))
