@@ -166,7 +166,8 @@ internal sealed class BenchOptions
         Add<bool>("--versus", "Run the loads of a production cluster, replayed requests and single clients. Goals "
             + "that are ratios need a peer named kafka.", In(Suite.Versus));
         Add<bool>("--headline", "Measure records of 100 bytes a second on one node and on three, warm and for 60 s. A "
-            + "peer runs with its defaults and with flush.messages=1.", In(Suite.Headline));
+            + "peer runs with its defaults and with flush.messages=1. Start Kafka with "
+            + "log.segment.delete.delay.ms=100, or each run waits a minute for its files to go.", In(Suite.Headline));
     }
 
     private void AddExtent()

@@ -62,7 +62,8 @@ internal static class ReportFolder
     {
         var ran = whole.Results.Select(result => result.Scenario.Name).ToHashSet();
         var isFullSize = whole.Extent is { RecordsScale: >= 1, RunSeconds: null or >= Extent.ThoroughSeconds };
-        var isFull = isFullSize && whole.Extent.RunsCount >= Extent.Full.RunsCount;
+        var isFull = isFullSize && whole.Extent.RunsCount >= Extent.Full.RunsCount
+            && whole.Results.All(result => result.Failure is null);
         var lacksKafka = (suite == Suite.Versus || suite == Suite.Headline)
             && !whole.Rows.Any(row => row.Case.Target.StartsWith(Target.KafkaName, StringComparison.OrdinalIgnoreCase));
         var (name, isKept) =

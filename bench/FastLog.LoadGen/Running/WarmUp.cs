@@ -14,7 +14,7 @@ namespace FastLog.LoadGen.Running;
 internal sealed class WarmUp(Stage stage)
 {
     private readonly Plan _plan = stage.Bench.Plan;
-    private readonly Dictionary<string, WarmupSummary> _levelledByAddress = [];
+    private readonly Dictionary<string, WarmupSummary> _levelledByName = [];
 
     /// <summary>Once for brokers that have just started.</summary>
     public async Task BeforeAsync(Scenario[] scenarios, IReadOnlyList<Target> brokers)
@@ -36,12 +36,12 @@ internal sealed class WarmUp(Stage stage)
         }
         else if (order.Load.WarmsUpByItself)
         {
-            // A peer's second case is the same process under the same load, so one round is enough for it.
-            var isLevelled = _levelledByAddress.ContainsKey(order.Target.Address);
+            // Each case of a peer warms up by itself, because one that syncs runs other code.
+            var isLevelled = _levelledByName.ContainsKey(order.Target.Name);
             await (_plan.Extent.IsThorough && !isLevelled ? UntilLevelAsync(round) : RunAsync(round));
         }
 
-        return _levelledByAddress.GetValueOrDefault(order.Target.Address);
+        return _levelledByName.GetValueOrDefault(order.Target.Name);
     }
 
     private IEnumerable<LoadOrder> OrdersFor(Scenario scenario, IReadOnlyList<Target> brokers)
@@ -103,7 +103,7 @@ internal sealed class WarmUp(Stage stage)
             await stage.OnTopicAsync(round, RunRoundsAsync);
         }
 
-        _levelledByAddress[target.Address] = new(seconds, IsWarm());
+        _levelledByName[target.Name] = new(seconds, IsWarm());
         stage.Bench.Progress.Note($"{target.Name} warmed up for {seconds:N0} s of {round.Scenario.Name}. "
             + $"Its {figure.Name} by round: {string.Join(' ', values.Select(value => figure.Show(value)))}."
             + (target.Pids.Count == 0 ? "" : $" JIT compilation took {compilerShares[0]:P0} of its CPU time in the "

@@ -31,7 +31,7 @@ internal static class ProductionScenarios
     private static readonly Goal NearSteady = new(P99Ms, 1.5) { Times = "steady" };
 
     private static readonly Figure[] OfHeadline =
-        [RecordsPerSecond, MegabytesPerSecond, BrokerCpuSecondsPerGigabyte, P99Ms, DeviceShare, CoresShare];
+        [RecordsPerSecond, MegabytesPerSecond, BrokerCpuSecondsPerGigabyte, DeviceShare, CoresShare];
 
     public static IReadOnlyList<Scenario> All { get; } =
     [
