@@ -16,7 +16,7 @@ internal sealed class DirectoryRepair(LogDirectory directory, DirectoryResources
 
     private SideFile ScrubFile => new(_files, Path.Combine(directory.DirectoryPath, ScrubCheckpoint.Name));
 
-    /// <inheritdoc cref="LogDirectory.OpenWhatIsLeft"/>
+    /// <inheritdoc cref="LogDirectory.OpenWhatIsLeft(TopicPartition, Guid, LogConfig, bool)"/>
     public PartitionLog OpenWhatIsLeft(TopicPartition partition, Guid topicId, LogConfig config, bool keepsDoubted)
     {
         try
