@@ -10,8 +10,8 @@ using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
 using FastLog.Replication;
-using FastLog.Storage;
 using FastLog.Replication.Partitions;
+using FastLog.Storage;
 using Entry = FastLog.Protocol.Messages.ProduceResponse.PartitionProduceResponse;
 
 namespace FastLog.Broker.Producers;
