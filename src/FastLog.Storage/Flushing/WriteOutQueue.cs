@@ -15,6 +15,7 @@ internal sealed class WriteOutQueue
 
     private readonly Queue<LogCommits> _due = [];
     private readonly HashSet<LogCommits> _queued = [];
+    private long _lastRoundBytes;
 
     /// <summary>What may be written out now. It is negative while write-out is ahead.</summary>
     public long AllowedBytes { get; private set; }
@@ -24,6 +25,7 @@ internal sealed class WriteOutQueue
     /// <summary>The journal has taken bytes of some logs.</summary>
     public void NoteJournaled(List<LogCommits> logs, long sizeInBytes, int pieceBytes)
     {
+        _lastRoundBytes = sizeInBytes;
         var keptBytesMax = _due.Count > 0 ? RoundsPerStepMax * (pieceBytes + sizeInBytes) : pieceBytes;
         var aheadBytesMax = 2 * (pieceBytes + sizeInBytes);
         AllowedBytes = Math.Clamp(AllowedBytes, -aheadBytesMax, keptBytesMax) + (long)(AllowancePerByte * sizeInBytes);
@@ -36,9 +38,12 @@ internal sealed class WriteOutQueue
         }
     }
 
-    /// <summary>A round begins that waits for its write-out, so it must not make up for earlier rounds.</summary>
+    /// <summary>
+    /// A round begins that waits for its write-out, so it must not make up for many earlier rounds. What the last one
+    /// has allowed stays, or rounds of uneven size would never write out all that they journal.
+    /// </summary>
     public void LimitTo(long roundBytes) =>
-        AllowedBytes = Math.Min(AllowedBytes, (long)(AllowancePerByte * roundBytes));
+        AllowedBytes = Math.Min(AllowedBytes, (long)(AllowancePerByte * Math.Max(roundBytes, _lastRoundBytes)));
 
     /// <summary>A log's segment is about to be synced, for whatever reason.</summary>
     public void NoteSync(LogCommits log) => AllowedBytes -= log.JournaledBytes;

@@ -61,6 +61,16 @@ public sealed class WriteOutQueueTests
     }
 
     [Fact]
+    public void A_small_round_may_write_out_what_the_large_round_before_it_has_journaled()
+    {
+        Commit();
+
+        _queue.LimitTo(Batch.Length);
+
+        Assert.True(_queue.AllowedBytes >= LogsCount * Batch.Length);
+    }
+
+    [Fact]
     public void Write_out_rests_for_a_round_after_other_syncs_have_written_more_than_that()
     {
         for (var round = 0; round < 2 * RoundsPerPiece; round++)
