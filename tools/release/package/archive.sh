@@ -25,3 +25,8 @@ expect "the broker stops cleanly" "*Stopped cleanly*" tail -1 server.log
 rm -r fastlog
 unpack_and_start
 expect "the data outlasts the program's folder" "$(seq 1000)" fastlog consume orders
+
+"${as_user[@]}" mkdir measured
+expect "bench local measures the machine" "*records/s*p99*" \
+  fastlog bench local --dir measured --warmup-seconds 2 --duration-seconds 2
+expect "it leaves only its report" fastlog-bench.html find measured fastlog-bench.html -not -name measured
