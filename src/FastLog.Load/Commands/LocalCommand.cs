@@ -18,7 +18,7 @@ internal static class LocalCommand
             "Measure this machine in about two minutes, without a cluster: start nodes in a folder, find their rate, "
             + "latency and limit, and delete their data again.");
         var folder = command.Optional<string>(
-            "--dir", "A folder on the disk to measure. Files that are already in it are left alone.", "FOLDER")
+            "--dir", "A folder on the disk to measure. It is created if needed; its files are left alone.", "FOLDER")
             .Require(path => path is not "", "must name a folder");
         folder.Required = true;
         var nodes = command.Value("--nodes", "Number of nodes. Each stores every record.", 1, "1|3")

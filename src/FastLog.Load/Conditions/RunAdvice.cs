@@ -8,7 +8,7 @@ internal static class RunAdvice
     /// <summary>Names the cluster, so that the pasted command cannot delete a topic of the default one.</summary>
     public static string OnExistingTopic(string topic, string bootstrapServers) =>
         "name another with --topic, or, if an earlier benchmark left it, run "
-        + $"'fastlog topic delete {topic} -b {bootstrapServers}'";
+        + $"'fastlog topic delete {topic} -b {bootstrapServers}' with this run's --command-config or --profile, if any";
 
     /// <summary>Returns two lines for a run that leaves syncing to the cluster, or none if that is unknown.</summary>
     public static string OnSync(bool? isSynced) => isSynced switch
