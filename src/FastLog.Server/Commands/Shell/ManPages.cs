@@ -82,7 +82,7 @@ internal static class ManPages
     private static IEnumerable<string> Section(string title, IEnumerable<(string Term, string? Text)> entries)
     {
         var lines = entries
-            .SelectMany(entry => new[] { ".TP", $"\\fB{Escape(entry.Term)}\\fR", Escape(entry.Text ?? "") })
+            .SelectMany(entry => new[] { ".TP", $"\\fB{EscapeTerm(entry.Term)}\\fR", Escape(entry.Text ?? "") })
             .ToList();
         return lines.Count == 0 ? [] : lines.Prepend($".SH {title}");
     }
@@ -111,6 +111,9 @@ internal static class ManPages
             : "";
         return ($"{names} {value}", text + note);
     }
+
+    // A long list of choices has no space at which roff could break the line.
+    private static string EscapeTerm(string term) => Escape(term).Replace("|", "|\\:", StringComparison.Ordinal);
 
     // A line that begins with a dot or an apostrophe would be a request to roff.
     private static string Escape(string text) => (text.StartsWith('.') ? "\\&" : "") + text

@@ -28,4 +28,9 @@ public sealed class ManPagesTests
         Assert.Equal(0, CommandTree.Create().Parse(line).Invoke(new InvocationConfiguration { Output = text }));
         Assert.EndsWith(last + "\n", text.ToString(), StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_list_of_choices_may_break_after_each_of_them() => Assert.Contains(
+        @"\fB\-\-set A|\:B\fR",
+        ManPages.PageOf(new Command("x") { new Option<string>("--set") { HelpName = "A|B" } }));
 }
