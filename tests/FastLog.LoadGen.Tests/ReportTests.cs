@@ -85,6 +85,27 @@ public sealed class ReportTests
         Assert.Equal(folder, ReportFolder.Of(whole with { Extent = plan.Extent }, plan.Suite));
     }
 
+    [Theory]
+    [InlineData("suite")]
+    [InlineData("suite --versus --publish plain")]
+    [InlineData("paced --cap 9")]
+    public void A_run_that_ended_early_keeps_its_figures_and_logs_but_replaces_nothing(string line)
+    {
+        using var root = new FreshFolder(Path.GetTempPath());
+        var plan = Read($"{line} --data-dir {root.FolderPath}");
+        using var bench = new Workbench(plan, default);
+        File.WriteAllText($"{bench.RawFolder}/broker.txt", "the disk failed");
+        var whole = Whole([.. plan.Scenarios.Select(one => new ScenarioResult(one) { Cases = [Row(Own)] })]);
+
+        var folder = ReportFolder.Write(
+            whole with { Extent = plan.Extent, HasEndedEarly = true }, bench, root.FolderPath);
+
+        Assert.Equal(root.Below("artifacts/bench/unfinished"), folder);
+        Assert.Contains("The run ended early", File.ReadAllText($"{folder}/report.md"));
+        Assert.Equal("the disk failed", File.ReadAllText($"{folder}/raw/broker.txt"));
+        Assert.False(Path.Exists(root.Below("perf-reports")));
+    }
+
     [Fact]
     public void Results_are_json_with_medians_and_verdicts()
     {

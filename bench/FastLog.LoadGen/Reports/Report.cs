@@ -55,6 +55,7 @@ internal sealed class Report(BenchResult whole)
                 + (whole.DiskMegabytesPerSecond is { } rate ? $" The disk's sustained rate: {rate:N0} MB/s." : "")
                 + (whole.DisksCount > 1 ? " Each node has such a disk." : ""),
             $"Load average before the run: {whole.LoadAverageBefore}.",
+            whole.HasEndedEarly ? "The run ended early, so some cases are missing or have fewer runs." : null,
             extent.IsThorough ? ReportTexts.Thorough : null,
             .. whole.Notes,
         ]);

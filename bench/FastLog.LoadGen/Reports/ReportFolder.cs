@@ -43,6 +43,11 @@ internal static class ReportFolder
             }
         }
 
+        if (whole.HasEndedEarly)
+        {
+            return folder;
+        }
+
         if (plan.ReportFolder is null && Suite.Tracked.Contains(plan.Suite))
         {
             Directory.CreateDirectory(Path.Combine(root, Kept));
@@ -67,7 +72,8 @@ internal static class ReportFolder
         var lacksKafka = (suite == Suite.Versus || suite == Suite.Headline)
             && !whole.Rows.Any(row => row.Case.Target.StartsWith(Target.KafkaName, StringComparison.OrdinalIgnoreCase));
         var (name, isKept) =
-            whole.Extent.PublishedName is { } published ? ($"versus-{published}", isFullSize)
+            whole.HasEndedEarly ? ("unfinished", false)
+            : whole.Extent.PublishedName is { } published ? ($"versus-{published}", isFullSize)
             : !Suite.Tracked.Contains(suite) ? (suite.Name, false)
             : isFull && !lacksKafka && RanJust(suite.Scenarios) ? (suite.Name, true)
             : isFull && RanJust(suite.Scenarios.Where(scenario => scenario.Load.IsOfGroups)) ? ("groups", true)

@@ -30,6 +30,9 @@ internal sealed record BenchResult(string Command, Extent Extent, IReadOnlyList<
     /// <summary>How many such disks the nodes of a cluster had together.</summary>
     public int DisksCount { get; init; } = 1;
 
+    /// <summary>Whether Ctrl-C or a failure left some of the runs undone.</summary>
+    public bool HasEndedEarly { get; init; }
+
     /// <summary>What peers promise and how they were loaded, and what disturbed the run.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 

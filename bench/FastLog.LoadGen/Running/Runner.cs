@@ -30,19 +30,25 @@ internal sealed class Runner(Workbench bench)
                 bench.Progress.Note($"The disk did not become idle before {count} of the runs and probes.");
             }
         }
-        finally
+        catch when (_results.Count > 0)
         {
-            // An hour of figures is not lost to Ctrl-C, or to a broker that ends.
-            Console.Write(_results.Count > 0 ? new Report(whole).Summary() : "");
+            // Ctrl-C or a broker that ends must not cost an hour of figures, or the log that says why it ended.
+            Tell(whole with { HasEndedEarly = true });
+            throw;
         }
 
+        Tell(whole);
+        return _results.Exists(result => result.Failure is not null) ? 1 : 0;
+    }
+
+    private void Tell(BenchResult whole)
+    {
+        Console.Write(new Report(whole).Summary());
         if (_plan.IsReported)
         {
             var folder = ReportFolder.Write(whole with { BrokerCommand = string.Join('\n', _brokerCommands) }, bench);
             bench.Progress.Say($"report in {folder}");
         }
-
-        return _results.Exists(result => result.Failure is not null) ? 1 : 0;
     }
 
     private void CheckPrograms()
