@@ -25,7 +25,7 @@ check_one_broker() {
   serve Broker 'fastlog server'
   expect "doctor reads the file" "*fdatasync*" bash -c "$(pick Broker doctor)"
   seq 1200 | quietly fastlog produce orders
-  try Files
+  FILL="s|FILE.log|/data/fastlog/orders-0/00000000000000000000.log|" try Files
   try Load
   stop .
 
@@ -58,12 +58,14 @@ check_cluster() {
   local create
   serve Cluster demo
   FASTLOG_BOOTSTRAP_SERVER=$(grep -oP 'connect to \K\S+' server.log)
+  # Once a topic has three replicas, the other two nodes cannot take them.
+  try Cluster drain
   for create in replica-assignment replication-factor; do
     try Topics "create.*--$create"
     try Topics 'topic delete '
   done
   try Topics 'create.*--partitions|list|describe|add-partitions|alter|delete-records'
-  try Cluster 'describe|health|events|quorum|elect|reassign|drain|balance|cordon|features'
+  try Cluster 'describe|health|events|quorum|elect|reassign|balance|cordon|features'
 }
 
 # Clients log in on broker:9093, over TLS. The node talks to itself without a login.
