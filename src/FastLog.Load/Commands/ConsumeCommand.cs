@@ -16,6 +16,8 @@ public static class ConsumeCommand
             "--tail", "Start at the end of the topic and read new records only.");
         LoadOptions load = new(command);
         ConsumeOptions consume = new(command);
+        command.Options.Single(option => option.Name == "--records").Description =
+            "Stop after at least this many records. Every fetch counts whole, so the result can have more.";
         command.SetLoad(load, (parsed, cancellationToken) => new ConsumeLoad(
             load.TargetOf(parsed),
             consume.SettingsOf(parsed) with { ReadsTail = parsed.GetValue(tail) },

@@ -39,7 +39,7 @@ internal static class ResultCommands
         command.SetWork(parsed =>
         {
             var (runs, path) = (ResultFiles.Read(parsed.GetRequiredValue(files)), parsed.GetRequiredValue(page));
-            ResultFiles.CheckWritable([path], parsed.GetRequiredValue(files));
+            ResultFiles.CheckWritable([(page.Name, path)], parsed.GetRequiredValue(files));
             ResultFiles.Write(path, ReportPage.Render(runs));
             parsed.InvocationConfiguration.Output.WriteLine($"{ReportText.Render(runs)}\nThe page is {path}.");
         });

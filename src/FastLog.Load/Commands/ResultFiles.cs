@@ -11,15 +11,21 @@ internal static class ResultFiles
     public static IReadOnlyList<NamedRun> Read(IEnumerable<string> paths) =>
         NamedRun.OfAll([.. paths.Select(path => (path, Read(path)))]);
 
-    public static void Write(string path, string text) => Writing(path, () => File.WriteAllText(path, text));
+    public static void Write(string path, string text) => Writing(path, "", () => File.WriteAllText(path, text));
 
-    /// <summary>Tries the outputs that are not null, and leaves them as they were.</summary>
-    public static void CheckWritable(IEnumerable<string?> outputs, IEnumerable<string> inputs)
+    /// <summary>Tries the outputs that have a path, and leaves them as they were. A failure names the option, because
+    /// the path may be a default that the user never typed.</summary>
+    public static void CheckWritable(IEnumerable<(string Option, string? Path)> outputs, IEnumerable<string> inputs)
     {
         var taken = inputs.Select(Path.GetFullPath).ToHashSet();
-        foreach (var path in outputs.OfType<string>())
+        foreach (var (option, path) in outputs)
         {
-            Writing(path, () =>
+            if (path is null)
+            {
+                continue;
+            }
+
+            Writing(path, $"; name another file with {option}", () =>
             {
                 if (!taken.Add(Path.GetFullPath(path)))
                 {
@@ -51,7 +57,7 @@ internal static class ResultFiles
         }
     }
 
-    private static void Writing(string path, Action write)
+    private static void Writing(string path, string advice, Action write)
     {
         try
         {
@@ -59,7 +65,7 @@ internal static class ResultFiles
         }
         catch (Exception e) when (IsOfFile(e))
         {
-            throw new FormatException($"cannot write {path}: {Cause(path, e)}", e);
+            throw new FormatException($"cannot write {path}: {Cause(path, e).TrimEnd('.')}{advice}", e);
         }
     }
 

@@ -21,7 +21,8 @@ internal sealed class ResultOutput(Command command)
     /// <summary>Fails before a long run whose result could not be kept.</summary>
     /// <exception cref="FormatException">A file cannot be written.</exception>
     public void Check(ParseResult parsed, params string[] inputs) =>
-        ResultFiles.CheckWritable([parsed.GetValue(_save), parsed.GetValue(_report)], inputs);
+        ResultFiles.CheckWritable(
+            [(_save.Name, parsed.GetValue(_save)), (_report.Name, parsed.GetValue(_report))], inputs);
 
     /// <exception cref="FormatException">A file cannot be written.</exception>
     public void Write(LoadResult result, ParseResult parsed)

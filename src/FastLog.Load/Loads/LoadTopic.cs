@@ -88,8 +88,10 @@ public static class LoadTopic
         }
     }
 
+    // The way to keep the topic comes last, because it gives up the condition that makes a comparison fair.
     private static LoadFailedException Unlike(LoadTarget target, string has, object asked, string wayToKeep) =>
-        new($"topic {target.Topic} has {has}, not {asked}: {wayToKeep}, {AdviceOn(target)}");
+        new($"topic {target.Topic} has {has}, not {asked}: {AdviceOn(target)}. "
+            + $"To measure the topic as it is, {wayToKeep}");
 
     private static string AdviceOn(LoadTarget target) =>
         RunAdvice.OnExistingTopic(target.Topic, target.BootstrapServers);

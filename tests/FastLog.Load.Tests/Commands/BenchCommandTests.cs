@@ -46,7 +46,8 @@ public sealed class BenchCommandTests : IDisposable
         Assert.DoesNotContain("fair comparison", _said.ToString());
         await RunAsync(produce);
         Assert.Contains("Kafka by default does not.\nFor a fair comparison", _said.ToString());
-        await FailAsync($"{produce} --partitions 2", "not 2: give --partitions 1, name another with --topic");
+        await FailAsync($"{produce} --partitions 2", "To measure the topic as it is, give --partitions 1");
+        await FailAsync($"{produce} --flush-messages 5", "not 5: name another with --topic");
         await FailAsync($"{produce} --flush-messages 5", $"run 'fastlog topic delete load -b {servers}'");
     }
 
@@ -102,6 +103,8 @@ public sealed class BenchCommandTests : IDisposable
     [InlineData("merge @good.json @bad.json", "bad.json is not a result")]
     [InlineData("report @good.json --report @good.json", "already uses that file")]
     [InlineData("merge @good.json @good.json --save @no/folder.json", "cannot write")]
+    [InlineData("merge @good.json @good.json --save @no/folder.json", "; name another file with --save")]
+    [InlineData("report @good.json --report @no/folder.html", "; name another file with --report")]
     public async Task A_file_that_cannot_be_used_is_named_with_the_cause(string line, string cause)
     {
         File.WriteAllText(PathOf("good.json"), ResultJson.Write(RunSamples.Run(), false));
