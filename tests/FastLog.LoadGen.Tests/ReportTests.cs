@@ -86,13 +86,14 @@ public sealed class ReportTests
     }
 
     [Theory]
-    [InlineData("suite")]
-    [InlineData("suite --versus --publish plain")]
-    [InlineData("paced --cap 9")]
-    public void A_run_that_ended_early_keeps_its_figures_and_logs_but_replaces_nothing(string line)
+    [InlineData("suite", "artifacts/bench")]
+    [InlineData("suite --versus --publish plain", "artifacts/bench")]
+    [InlineData("paced --cap 9", "artifacts/bench")]
+    [InlineData("suite --report-dir ROOT/mine", "mine")]
+    public void A_run_that_ended_early_keeps_its_figures_and_logs_but_replaces_nothing(string line, string parent)
     {
         using var root = new FreshFolder(Path.GetTempPath());
-        var plan = Read($"{line} --data-dir {root.FolderPath}");
+        var plan = Read($"{line} --data-dir ROOT".Replace("ROOT", root.FolderPath));
         using var bench = new Workbench(plan, default);
         File.WriteAllText($"{bench.RawFolder}/broker.txt", "the disk failed");
         var whole = Whole([.. plan.Scenarios.Select(one => new ScenarioResult(one) { Cases = [Row(Own)] })]);
@@ -100,7 +101,7 @@ public sealed class ReportTests
         var folder = ReportFolder.Write(
             whole with { Extent = plan.Extent, HasEndedEarly = true }, bench, root.FolderPath);
 
-        Assert.Equal(root.Below("artifacts/bench/unfinished"), folder);
+        Assert.Equal(root.Below($"{parent}/unfinished"), folder);
         Assert.Contains("The run ended early", File.ReadAllText($"{folder}/report.md"));
         Assert.Equal("the disk failed", File.ReadAllText($"{folder}/raw/broker.txt"));
         Assert.False(Path.Exists(root.Below("perf-reports")));

@@ -10,12 +10,15 @@ namespace FastLog.LoadGen.Reports;
 internal static class ReportFolder
 {
     private const string Kept = "perf-reports";
+    private const string Unfinished = "unfinished";
 
     /// <returns>The folder, which is below the root unless the user named one.</returns>
     public static string Write(BenchResult whole, Workbench bench, string root = "")
     {
         var plan = bench.Plan;
-        var folder = Path.Combine(root, plan.ReportFolder ?? Of(whole, plan.Suite));
+        var folder = plan.ReportFolder is { } named
+            ? Path.Combine(root, named, whole.HasEndedEarly ? Unfinished : "")
+            : Path.Combine(root, Of(whole, plan.Suite));
 
         // A folder that the user names may hold other things.
         if (plan.ReportFolder is null && Directory.Exists(folder))
@@ -72,7 +75,7 @@ internal static class ReportFolder
         var lacksKafka = (suite == Suite.Versus || suite == Suite.Headline)
             && !whole.Rows.Any(row => row.Case.Target.StartsWith(Target.KafkaName, StringComparison.OrdinalIgnoreCase));
         var (name, isKept) =
-            whole.HasEndedEarly ? ("unfinished", false)
+            whole.HasEndedEarly ? (Unfinished, false)
             : whole.Extent.PublishedName is { } published ? ($"versus-{published}", isFullSize)
             : !Suite.Tracked.Contains(suite) ? (suite.Name, false)
             : isFull && !lacksKafka && RanJust(suite.Scenarios) ? (suite.Name, true)

@@ -33,12 +33,25 @@ internal sealed class Runner(Workbench bench)
         catch when (_results.Count > 0)
         {
             // Ctrl-C or a broker that ends must not cost an hour of figures, or the log that says why it ended.
-            Tell(whole with { HasEndedEarly = true });
+            TellUnfinished(whole);
             throw;
         }
 
         Tell(whole);
         return _results.Exists(result => result.Failure is not null) ? 1 : 0;
+    }
+
+    // A full disk can end the run and refuse its report too. The caller must still learn why the run ended.
+    private void TellUnfinished(BenchResult whole)
+    {
+        try
+        {
+            Tell(whole with { HasEndedEarly = true });
+        }
+        catch (Exception e) when (BenchException.IsExpected(e))
+        {
+            bench.Progress.Say($"the report of the unfinished run could not be written: {e.Message}");
+        }
     }
 
     private void Tell(BenchResult whole)
