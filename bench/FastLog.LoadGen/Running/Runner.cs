@@ -115,6 +115,7 @@ internal sealed class Runner(Workbench bench)
         if (nodesCount > 0)
         {
             await stage.StartAsync();
+            _brokerCommands.AddRange(stage.Nodes.CommandLines);
             await new WarmUp(stage).BeforeAsync(scenarios, stage.Brokers);
         }
 
@@ -127,7 +128,6 @@ internal sealed class Runner(Workbench bench)
             await trial.RunAsync();
         }
 
-        _brokerCommands.AddRange(stage.Nodes.CommandLines);
         await stage.Nodes.StopAsync();
     }
 }

@@ -17,7 +17,8 @@ public static class ConsumeCommand
         LoadOptions load = new(command);
         ConsumeOptions consume = new(command);
         command.Options.Single(option => option.Name == "--records").Description =
-            "Stop after at least this many records. Every fetch counts whole, so the result can have more.";
+            "Stop after this many records. Every fetch counts whole, so the result can have more. Default: the whole "
+            + "topic; with --tail, 10,000,000; with --duration-seconds, no limit.";
         command.SetLoad(load, (parsed, cancellationToken) => new ConsumeLoad(
             load.TargetOf(parsed),
             consume.SettingsOf(parsed) with { ReadsTail = parsed.GetValue(tail) },
