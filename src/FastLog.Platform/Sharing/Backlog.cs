@@ -25,6 +25,12 @@ internal readonly record struct Backlog(BacklogKind Kind)
     /// <summary>Whether the disk is what holds the class back, and not a throttle, a peer or the cores.</summary>
     public bool WaitsForDisk => BusyShare >= 0.5;
 
-    /// <summary>Whether the class protects data or space. Only such work may cost producers their rate.</summary>
+    /// <summary>
+    /// Whether a replica is missing, or the backlog would otherwise fill the disk or break a configured bound. Only
+    /// such a backlog may cost producers their rate.
+    /// </summary>
+    public bool IsHarmNear { get; init; }
+
+    /// <summary>Whether the class protects data or space.</summary>
     public bool IsProtective => Kind < BacklogKind.Consumers;
 }

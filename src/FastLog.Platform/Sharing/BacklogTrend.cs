@@ -29,7 +29,8 @@ internal sealed class BacklogTrend(BacklogKind kind)
     /// <param name="busySeconds">For how long the class has had a piece at the disk, ever.</param>
     /// <param name="diskBytesPerSecond">What the disk is known to do.</param>
     /// <param name="now">The time.</param>
-    public void Note(long sizeInBytes, double busySeconds, double diskBytesPerSecond, double now)
+    /// <param name="isHarmNear">See <see cref="Backlog.IsHarmNear"/>.</param>
+    public void Note(long sizeInBytes, double busySeconds, double diskBytesPerSecond, double now, bool isHarmNear = true)
     {
         var (mark, passed) = (new Mark(now, sizeInBytes, busySeconds), now - _last.At);
         if (passed <= 0)
@@ -54,12 +55,13 @@ internal sealed class BacklogTrend(BacklogKind kind)
         var next = Current with
         {
             SizeInBytes = sizeInBytes,
+            IsHarmNear = isHarmNear && Current.IsProtective,
             GrowingSeconds = _spell.Seconds,
             LastingGrowth = _spell.BytesPerSecond,
             BusyShare = Math.Min(1, (busySeconds - _last.BusySeconds) / passed),
         };
         var wanted = sizeInBytes == 0 || !next.WaitsForDisk || growth <= -BriskShare * diskBytesPerSecond ? 0
-            : next.IsProtective && growth > -DrainingShare * diskBytesPerSecond ? 2
+            : next.IsHarmNear && growth > -DrainingShare * diskBytesPerSecond ? 2
             : 1;
         (Current, _last) = (next with { Urgency = Approach(next.Urgency, wanted, passed / UrgencySeconds) }, mark);
     }

@@ -168,13 +168,16 @@ internal sealed class DiskDevice
     }
 
     /// <summary>Hears how many bytes a class has yet to do. The node calls it once a second for each class.</summary>
-    public void NoteBacklog(BacklogKind kind, long sizeInBytes)
+    /// <param name="kind">The class.</param>
+    /// <param name="sizeInBytes">Its backlog.</param>
+    /// <param name="isHarmNear">See <see cref="Backlog.IsHarmNear"/>.</param>
+    public void NoteBacklog(BacklogKind kind, long sizeInBytes, bool isHarmNear = true)
     {
         lock (_lock)
         {
             var (trend, now) = (_trends[(int)kind], Now);
             var rate = _meter.Limit.Bytes > 0 ? _meter.Limit.Bytes : _meter.BestBytes;
-            trend.Note(sizeInBytes, _turns[(int)kind].BusySeconds(now), rate, now);
+            trend.Note(sizeInBytes, _turns[(int)kind].BusySeconds(now), rate, now, isHarmNear);
             _backlogs[(int)kind] = trend.Current;
         }
     }
