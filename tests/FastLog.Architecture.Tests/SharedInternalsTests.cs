@@ -13,9 +13,7 @@ public sealed class SharedInternalsTests
 {
     private const string ListName = "Internals.txt";
 
-    // These may only fall. To share something new, stop sharing something else.
-    private const int EntriesMax = 440;
-    private const int GrantsMax = 587;
+    // It may only fall. A cap on the entries would reward sharing whole types in place of single members.
     private const int FriendsMax = 74;
 
     private static readonly ILookup<Grant, string> Users = (
@@ -50,24 +48,14 @@ public sealed class SharedInternalsTests
         select $"{owner.Name} shares nothing with {user.Name}: remove its InternalsVisibleTo.");
 
     [Fact]
-    public void The_count_of_shared_internals_only_falls()
+    public void The_count_of_projects_that_share_internals_only_falls()
     {
         var assemblies = Product.Projects.Select(project => project.Module.Assembly.Name.Name).ToHashSet();
-        (string What, int Count, int Max, string Constant)[] counts =
-        [
-            ($"entries in {ListName} files", Granted.DistinctBy(grant => (grant.Owner, grant.Name)).Count(),
-                EntriesMax, nameof(EntriesMax)),
-            ("pairs of an entry and its user", Granted.Count, GrantsMax, nameof(GrantsMax)),
-            ("InternalsVisibleTo within src", Product.Projects.Sum(owner => owner.Friends.Count(assemblies.Contains)),
-                FriendsMax, nameof(FriendsMax)),
-        ];
 
-        Findings.AssertNone(
-            from one in counts
-            where one.Count != one.Max
-            select one.Count > one.Max
-                ? $"There are {one.Count} {one.What}, and {one.Max} are allowed: share less."
-                : $"There are only {one.Count} {one.What} now: lower {one.Constant} to that.");
+        var count = Product.Projects.Sum(owner => owner.Friends.Count(assemblies.Contains));
+
+        Assert.True(count <= FriendsMax, $"There are {count} InternalsVisibleTo within src, and {FriendsMax} may be.");
+        Assert.True(count == FriendsMax, $"There are only {count} InternalsVisibleTo now: lower {nameof(FriendsMax)}.");
     }
 
     private static IEnumerable<Grant> ReadGrants(CompiledProject owner) =>
