@@ -17,7 +17,7 @@ internal readonly record struct Backlog(BacklogKind Kind)
     public double BusyShare { get; init; }
 
     /// <summary>
-    /// How much is given up for it, from 0 to 2. Up to 1 the rounds of commits get longer. Above 1 its pieces grow at
+    /// How much is given up for it, from 0 to 2. Up to 1 commits may queue for longer. Above 1 its pieces grow at
     /// the expense of the producers' rate.
     /// </summary>
     public double Urgency { get; init; }

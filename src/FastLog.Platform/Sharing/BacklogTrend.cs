@@ -13,7 +13,7 @@ internal sealed class BacklogTrend(BacklogKind kind)
     /// </summary>
     private const double UrgencySeconds = 3;
 
-    /// <summary>Rounds get longer until a backlog shrinks by this share of the disk's rate.</summary>
+    /// <summary>Commits may queue for longer until a backlog shrinks by this share of the disk's rate.</summary>
     private const double BriskShare = 0.2;
 
     /// <summary>Producers give up rate until it shrinks by this share. A level backlog would never end.</summary>
@@ -30,7 +30,7 @@ internal sealed class BacklogTrend(BacklogKind kind)
     /// <param name="diskBytesPerSecond">What the disk is known to do.</param>
     /// <param name="now">The time.</param>
     /// <param name="isHarmNear">See <see cref="Backlog.IsHarmNear"/>.</param>
-    public void Note(long sizeInBytes, double busySeconds, double diskBytesPerSecond, double now, bool isHarmNear = true)
+    public void Note(long sizeInBytes, double busySeconds, double diskBytesPerSecond, double now, bool isHarmNear)
     {
         var (mark, passed) = (new Mark(now, sizeInBytes, busySeconds), now - _last.At);
         if (passed <= 0)
@@ -63,7 +63,12 @@ internal sealed class BacklogTrend(BacklogKind kind)
         var wanted = sizeInBytes == 0 || !next.WaitsForDisk || growth <= -BriskShare * diskBytesPerSecond ? 0
             : next.IsHarmNear && growth > -DrainingShare * diskBytesPerSecond ? 2
             : 1;
-        (Current, _last) = (next with { Urgency = Approach(next.Urgency, wanted, passed / UrgencySeconds) }, mark);
+
+        // Above 1 each step costs producers rate, so the steps get smaller as the backlog nears the pace that it needs.
+        var miss = Math.Abs((growth / (DrainingShare * Math.Max(1, diskBytesPerSecond))) + 1);
+        var damping = next is { IsHarmNear: true, Urgency: > 1 } && wanted > 0 ? Math.Min(1, miss / 2) : 1;
+        var urgency = Approach(next.Urgency, wanted, damping * passed / UrgencySeconds);
+        (Current, _last) = (next with { Urgency = urgency }, mark);
     }
 
     private static double Approach(double urgency, double wanted, double step) =>

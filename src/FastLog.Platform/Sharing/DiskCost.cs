@@ -25,9 +25,12 @@ internal readonly record struct DiskCost(double Bytes, double Requests)
     public static DiskCost ToSegment(double bytes, PlannerScale scale, bool isCached = false) =>
         new(bytes + scale.BlockBytes, Math.Max(1, bytes / scale.StreamRequestBytes) + (isCached ? 1 : 0));
 
-    /// <summary>What a round costs whatever it commits: a write of the journal, and the file system's own two.
+    /// <summary>What a step of the journal costs whatever it commits: a write, its padding and its commit record.
     /// </summary>
-    public static DiskCost OfRound(PlannerScale scale) => new DiskCost(scale.BlockBytes, 1) * 3;
+    public static DiskCost OfJournalStep(PlannerScale scale) => new(1.5 * scale.BlockBytes, 1);
+
+    /// <summary>What a step of the segments costs whatever it commits: the file system's own two writes.</summary>
+    public static DiskCost OfSegmentStep(PlannerScale scale) => new DiskCost(scale.BlockBytes, 1) * 2;
 
     /// <summary>The share of a limit that is needed when the work is divided between two ways at best.</summary>
     public static double LeastShare(DiskCost one, DiskCost other, DiskLimit limit)

@@ -26,8 +26,8 @@ internal sealed class DiskDevice
     private readonly TurnQueue<TaskCompletionSource<DiskTurn>>[] _turns =
         Array.ConvertAll(Kinds, _ => new TurnQueue<TaskCompletionSource<DiskTurn>>());
 
-    /// <summary>Whether a class has begun a piece since the last step of the flusher ended.</summary>
-    private readonly bool[] _hasHadTurn = new bool[Kinds.Length];
+    /// <summary>When each class gets its next piece even if commits queue.</summary>
+    private readonly double[] _owedAt = new double[Kinds.Length];
     private DiskSettings _settings;
     private DiskWindow _window;
     private DiskLoad _load;
@@ -37,8 +37,9 @@ internal sealed class DiskDevice
     private long _movedBytes;
     private double _advancedAt;
     private double _quietAt;
-    private bool _isBusy;
-    private bool _hadQueued;
+    private CommitQueue _queue;
+    private volatile bool _isBusy;
+    private bool _isJournalApart;
 
     /// <param name="time">The clock.</param>
     /// <param name="settings">The bounds of the plan; null for the defaults.</param>
@@ -53,6 +54,9 @@ internal sealed class DiskDevice
     /// <inheritdoc cref="LimitMeter.Limit"/>
     public DiskLimit Limit => Read(static device => device._meter.Limit);
 
+    /// <inheritdoc cref="LimitMeter.Notes"/>
+    public LimitNote[] LimitNotes => Read(static device => device._meter.Notes.ToArray());
+
     public DiskPlan Plan => Read(static device => device._plan);
 
     /// <summary>How the commits have lately loaded the device.</summary>
@@ -64,17 +68,18 @@ internal sealed class DiskDevice
     /// <summary>The plan's <see cref="DiskPlan.CachedFrom"/>, without a lock, because every append asks.</summary>
     public Readers CachedFrom => _cachedFrom;
 
-    /// <summary>The number of the window that is being counted.</summary>
-    public long WindowNumber { get; private set; } = 1;
-
     /// <summary>The bytes that the device has read and written since the directory was opened.</summary>
     public long MovedBytes => Volatile.Read(ref _movedBytes);
 
-    /// <summary>Whether the device has made a commit within the last moments.</summary>
-    public bool HasCommits => Now < Volatile.Read(ref _quietAt);
+    /// <summary>Whether the device makes a commit, or has made one within the last moments.</summary>
+    public bool HasCommits => _isBusy || Now < Volatile.Read(ref _quietAt);
 
     /// <summary>The seconds since the directory was opened.</summary>
     public double Now => _time.GetElapsedTime(_openedAt).TotalSeconds;
+
+    /// <summary>A line for each of the <see cref="LimitNotes"/>, with its time of day.</summary>
+    public IEnumerable<string> DescribeLimitNotes() =>
+        LimitNotes.Select(note => $"{_time.GetUtcNow().AddSeconds(note.At - Now):u} {note}");
 
     /// <inheritdoc cref="LimitMeter.Assume"/>
     public void Assume(DiskLimit limit, DiskLimit configured = default)
@@ -95,29 +100,24 @@ internal sealed class DiskDevice
         }
     }
 
-    /// <summary>A round was planned.</summary>
-    /// <param name="round">Its commits.</param>
-    /// <param name="newLogsCount">Its logs whose small commit is their first in this window.</param>
-    /// <param name="isJournalApart">Whether the journal lies on another device.</param>
-    public void NoteRound(in RoundSplit round, int newLogsCount, bool isJournalApart)
+    /// <summary>Counts the commits of a step that has been planned.</summary>
+    public void NoteRound(in RoundSplit round)
     {
         lock (_lock)
         {
             _window.Add(round);
-            _window.SmallLogsCount += newLogsCount;
-            _load = _load.IsJournalApart == isJournalApart ? _load : _load with { IsJournalApart = isJournalApart };
+            _isJournalApart = round.IsJournalApart;
         }
     }
 
     /// <summary>A step of the flusher, which began at some <see cref="Now"/>, has written and synced.</summary>
-    public void NoteStep(double began, bool isJournal, bool keepsUp = false)
+    public void NoteStep(double began, bool isJournal, bool isFull = false)
     {
         lock (_lock)
         {
             var now = Now;
             _quietAt = now + RecentSeconds;
-            Array.Clear(_hasHadTurn);
-            if (_latency.NoteStep(began, now, isJournal, keepsUp) is > 0 and var slowSeconds)
+            if (_latency.NoteStep(began, now, isJournal, isFull) is > 0 and var slowSeconds)
             {
                 _window.SlowSeconds += slowSeconds;
                 _window.SlowStepsCount++;
@@ -127,7 +127,8 @@ internal sealed class DiskDevice
 
     /// <summary>Lets time pass, and makes a new plan when the window is long enough.</summary>
     /// <param name="isBusy">Whether the flusher has work from now on; null if that has not changed.</param>
-    public void Advance(bool? isBusy = null)
+    /// <param name="queue">What waits in the flusher; null if that has not changed.</param>
+    public void Advance(bool? isBusy = null, CommitQueue? queue = null)
     {
         lock (_lock)
         {
@@ -135,9 +136,10 @@ internal sealed class DiskDevice
             _window.Seconds += now - _advancedAt;
             _window.BusySeconds += _isBusy ? now - _advancedAt : 0;
             (_advancedAt, _isBusy) = (now, isBusy ?? _isBusy);
+            _queue = queue ?? _queue;
 
             // The flusher ends a busy window between two steps, so that the window has the bytes of its own time.
-            if (_window.Seconds * 1000 >= _settings.Scale.WindowMs && (isBusy is not null || !HasCommits))
+            if (_window.Seconds * 1000 >= _settings.Scale.WindowMs && (isBusy is not null || now >= _quietAt))
             {
                 EndWindow();
             }
@@ -171,7 +173,7 @@ internal sealed class DiskDevice
     /// <param name="kind">The class.</param>
     /// <param name="sizeInBytes">Its backlog.</param>
     /// <param name="isHarmNear">See <see cref="Backlog.IsHarmNear"/>.</param>
-    public void NoteBacklog(BacklogKind kind, long sizeInBytes, bool isHarmNear = true)
+    public void NoteBacklog(BacklogKind kind, long sizeInBytes, bool isHarmNear)
     {
         lock (_lock)
         {
@@ -187,7 +189,7 @@ internal sealed class DiskDevice
     {
         lock (_lock)
         {
-            return _plan.InFlightBytesOf(_backlogs[(int)kind], HasCommits);
+            return _plan.Turns.InFlightBytesOf(_backlogs[(int)kind], HasCommits);
         }
     }
 
@@ -227,18 +229,21 @@ internal sealed class DiskDevice
         }
     }
 
-    // A piece waits only for one of its own class or for a commit, including the pause that gathers its records.
+    // A piece waits only for one of its own class, or for commits that queue.
     private void BeginTurns(BacklogKind kind)
     {
         var turns = _turns[(int)kind];
-        if (!turns.IsAnyWaiting || (_isBusy && _hasHadTurn[(int)kind] && _plan.HoldsBack(_backlogs[(int)kind])))
+        if (!turns.IsAnyWaiting)
         {
             return;
         }
 
-        while (turns.BeginNext(PieceBytesOf(kind)) is var (waiter, sizeInBytes))
+        var now = Now;
+        var isHeldBack = _isBusy && _plan.Turns.HoldsBack(_backlogs[(int)kind], _queue.SecondsAt(now));
+        while ((!isHeldBack || now >= _owedAt[(int)kind])
+            && turns.BeginNext(PieceBytesOf(kind)) is var (waiter, sizeInBytes))
         {
-            _hasHadTurn[(int)kind] = true;
+            _owedAt[(int)kind] = now + _plan.Turns.RestSecondsAfter(sizeInBytes);
             waiter.SetResult(new DiskTurn(this, kind, sizeInBytes));
         }
     }
@@ -259,13 +264,11 @@ internal sealed class DiskDevice
     private void EndWindow()
     {
         var scale = _settings.Scale;
-
-        // Long rounds hold producers back and so can hide a queue. Among them, one calm window does not end it.
-        var hasQueued = _window.IsSaturated(scale);
-        var isSaturated = hasQueued || (_hadQueued && _window.WroteOnce);
-        _hadQueued = hasQueued;
-        var lacksCores = _window.LacksCores = isSaturated && _cores?.WereFull() == true;
-        _window.HasUrgentBacklog = Array.Exists(_backlogs, static backlog => backlog.Urgency > 0);
+        var isSaturated = _window.IsSaturated(scale);
+        _window.HasWaitingBacklog =
+            Array.Exists(_backlogs, static backlog => backlog is { Urgency: > 0, WaitsForDisk: true });
+        _window.LacksCores = (isSaturated || _window.HasWaitingBacklog) && _cores?.WereFull() == true;
+        var lacksCores = isSaturated && _window.LacksCores;
         _meter.Observe(_window, isSaturated && !lacksCores);
         var load = _window.Load(scale) with
         {
@@ -273,7 +276,7 @@ internal sealed class DiskDevice
             BestBytes = _meter.BestBytes,
             IsSaturated = isSaturated && !lacksCores,
             LacksCores = lacksCores,
-            IsJournalApart = _load.IsJournalApart,
+            IsJournalApart = _isJournalApart,
         };
         _load = _load.Towards(load, Math.Min(1, 2 * _window.Seconds / RecentSeconds));
         Replan();
@@ -281,19 +284,20 @@ internal sealed class DiskDevice
         var weight = Math.Min(1, _window.Seconds / AdviceSeconds);
         _commitLoad = new CommitLoad(
             double.Lerp(_commitLoad.BusyShare, _window.BusySeconds / _window.Seconds, weight),
-            double.Lerp(_commitLoad.SaturatedShare, hasQueued ? 1 : 0, weight),
+            double.Lerp(_commitLoad.SaturatedShare, isSaturated ? 1 : 0, weight),
             double.Lerp(_commitLoad.JournalShare, _window.JournalShare, weight),
             _window.WroteOnce ? _plan.ForCommits.Bytes / _plan.ForCommits.Requests : null,
             _meter.Limit.Bytes)
         {
-            SaturatedSeconds = _commitLoad.SaturatedSeconds + (hasQueued ? _window.Seconds : 0),
+            SaturatedSeconds = _commitLoad.SaturatedSeconds + (isSaturated ? _window.Seconds : 0),
         };
-        (_window, WindowNumber) = (default, WindowNumber + 1);
+        _window = default;
     }
 
     private void Replan()
     {
-        _plan = DiskPlan.Of(_meter.Current, _load, _backlogs, _settings, _plan);
+        _plan = DiskPlan.Of(
+            _meter.Limit, _load with { ProbeRequests = _meter.ProbeRequests }, _backlogs, _settings, _plan);
         _cachedFrom = _plan.CachedFrom;
     }
 

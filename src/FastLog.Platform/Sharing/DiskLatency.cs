@@ -20,16 +20,17 @@ internal sealed class DiskLatency
     /// <param name="began">When it began.</param>
     /// <param name="ended">When it ended.</param>
     /// <param name="isJournal">A step of the segments takes twice as long, because their files grow.</param>
-    /// <param name="keepsUp">A step of a long round is not slow while that round keeps its pace.</param>
+    /// <param name="isFull">A step that has left commits waiting in the broker counts as slow, however short it was.
+    /// </param>
     /// <returns>The further time that slow steps have filled with this one; 0 if it was not slow.</returns>
-    public double NoteStep(double began, double ended, bool isJournal, bool keepsUp)
+    public double NoteStep(double began, double ended, bool isJournal, bool isFull)
     {
         // One quick commit may have found its file synced already, and would make all others look slow for good.
         var seconds = (ended - began) / (isJournal ? 1 : 2);
         var slowest = Math.Max(seconds, Math.Max(_lastSeconds, _earlierSeconds));
         Seconds = _earlierSeconds > 0 ? Math.Min(Seconds, slowest) : slowest;
         (_lastSeconds, _earlierSeconds) = (Math.Max(seconds, double.Epsilon), _lastSeconds);
-        if (seconds <= SlowFactor * Math.Max(0.001, Seconds) || keepsUp)
+        if (seconds <= SlowFactor * Math.Max(0.001, Seconds) && !isFull)
         {
             return 0;
         }

@@ -12,10 +12,7 @@ internal readonly record struct DiskLoad
     /// <summary>The number of the small commits.</summary>
     public double SmallCommits { get; init; }
 
-    /// <summary>How many different logs have such commits. This one is no rate.</summary>
-    public double SmallLogsCount { get; init; }
-
-    /// <summary>The producers' writes that leave no choice: large commits, and logs without syncs.</summary>
+    /// <summary>The producers' writes that leave no choice: tiny and large commits, and logs without syncs.</summary>
     public DiskCost Fixed { get; init; }
 
     /// <summary>What background work reads and writes, the commits of replicas that catch up included.</summary>
@@ -27,6 +24,9 @@ internal readonly record struct DiskLoad
     /// <summary>The highest rate of bytes that the device has kept up. It stands in for an unknown limit.</summary>
     public double BestBytes { get; init; }
 
+    /// <summary>The requests that a probe of the limit leaves to the plan; null while none runs.</summary>
+    public double? ProbeRequests { get; init; }
+
     /// <summary>Whether commits have queued for the device.</summary>
     public bool IsSaturated { get; init; }
 
@@ -35,11 +35,6 @@ internal readonly record struct DiskLoad
 
     /// <summary>Whether the journal lies on another device.</summary>
     public bool IsJournalApart { get; init; }
-
-    /// <summary>The mean size of a small commit in rounds of some length, if its logs are equally busy.</summary>
-    public double SmallCommitBytesAt(double roundSeconds) => SmallCommits > 0
-        ? Math.Max(SmallBytes / SmallCommits, SmallBytes * roundSeconds / Math.Max(1, SmallLogsCount))
-        : 1;
 
     /// <summary>
     /// Moves the rates towards those of a new window, so that a burst after a stall changes no plan. Commits that have

@@ -2,8 +2,8 @@ namespace FastLog.Platform.Sharing;
 
 /// <summary>
 /// How a device is used until the next window ends. <see cref="Of"/> is the one place that decides it, and is pure.
-/// When the disk is full, things are given up in a fixed order: the journal's second copy, then short rounds, and last
-/// the producers' rate.
+/// When the disk is full, things are given up in a fixed order: the journal's second copy, then a short wait of the
+/// commits that get cheaper by waiting, and last the producers' rate.
 /// </summary>
 internal readonly record struct DiskPlan
 {
@@ -13,26 +13,26 @@ internal readonly record struct DiskPlan
     /// <summary>Too many requests cost three times as much rate as too few, so the plan stays below the cap.</summary>
     private const double RequestsShare = 0.92;
 
-    /// <summary>Writing once must save this share of the load's cost, or it is not worth its latency.</summary>
+    /// <summary>Writing once must save this share of the load's cost, or it is not worth its latency. An urgent
+    /// backlog is glad of a fifth of that.</summary>
     private const double GainMin = 0.05;
 
     /// <summary>Producers that need more of the device than this cannot spare requests for a late reader.</summary>
     private const double CachingShareMax = 0.8;
 
-    /// <summary>A round that writes once lasts for so many requests, because each round has a cost of its own.
-    /// </summary>
-    private const double RoundRequests = 28;
+    /// <summary>The time that the device needs for a round, if its latency is short.</summary>
+    private const double ShortRoundSeconds = 0.006;
 
-    /// <summary>A record waits for its round to begin and to end, and behind pieces of background work.</summary>
-    private const double RoundsPerLatency = 2.5;
+    /// <summary>A round waits twice for the device's latency, so it takes work for so many of them.</summary>
+    private const double RoundLatencies = 3;
 
-    /// <summary>The time that the device needs for a piece of background work, if its latency is short.</summary>
-    private const double PieceSeconds = 0.004;
+    /// <summary>Each round has a few requests of its own, so it takes work for at least so many.</summary>
+    private const double RoundRequests = 8;
 
-    /// <summary>The most urgent class gets pieces that are so many times as large.</summary>
-    private const double UrgentPieces = 16;
-    private const int PieceBytesMin = 128 * 1024;
-    private const int PieceBytesMax = 8 * 1024 * 1024;
+    /// <summary>The time that the device needs for the write-out of a log, which also costs a sync.</summary>
+    private const double WriteOutSeconds = 0.004;
+    private const int WriteOutBytesMin = 256 * 1024;
+    private const int WriteOutBytesMax = 8 * 1024 * 1024;
 
     /// <summary>Whether small commits go to their segments as far as the device has requests for that.</summary>
     public bool WritesOnce { get; private init; }
@@ -41,7 +41,11 @@ internal readonly record struct DiskPlan
     /// </summary>
     public bool MovesCommits { get; private init; }
 
-    /// <summary>The length of a round of commits, which a <see cref="RoundPace"/> keeps; 0 for none.</summary>
+    /// <summary>A commit up to this size takes the journal at once, because waiting would not make it cheaper.
+    /// </summary>
+    public int AtOnceBytesMax { get; private init; }
+
+    /// <summary>How much of the device's time the commits of one round may take.</summary>
     public double RoundSeconds { get; private init; }
 
     /// <summary>The part of the limit that background work leaves to commits.</summary>
@@ -51,15 +55,17 @@ internal readonly record struct DiskPlan
     /// </summary>
     public Readers CachedFrom { get; private init; }
 
-    /// <summary>The size of a piece behind which a commit waits for a few milliseconds.</summary>
-    public int PieceBytes { get; private init; }
+    /// <summary>A log is written out when the journal holds so much of it.</summary>
+    public int WriteOutBytes { get; private init; }
+
+    public TurnPlan Turns { get; private init; }
+
+    /// <inheritdoc cref="TurnPlan.PieceBytes"/>
+    public int PieceBytes => Turns.PieceBytes;
+
+    private DiskLimit Limit { get; init; }
 
     private bool IsRateHigh { get; init; }
-
-    /// <summary>The bytes that each busy class may have in flight while its backlog is not urgent.</summary>
-    private double SharedBytes { get; init; }
-
-    private double UrgentBytes { get; init; }
 
     /// <summary>Makes the plan.</summary>
     /// <param name="limit">What the device can do. It is 0 while that is unknown.</param>
@@ -71,67 +77,58 @@ internal readonly record struct DiskPlan
     public static DiskPlan Of(
         DiskLimit limit, in DiskLoad load, ReadOnlySpan<Backlog> backlogs, DiskSettings settings, in DiskPlan before)
     {
-        var (busyCount, urgency) = (0.0, 0.0);
+        var (busyCount, isAnyUrgent, scale) = (0.0, false, settings.Scale);
         foreach (var backlog in backlogs)
         {
-            (busyCount, urgency) = (busyCount + backlog.BusyShare, Math.Max(urgency, Math.Min(1, backlog.Urgency)));
+            (busyCount, isAnyUrgent) = (busyCount + backlog.BusyShare, isAnyUrgent || backlog.Urgency > 0);
         }
 
         // No limit is measured while the cores are full. An urgent backlog does not wait for that.
-        if (limit.Bytes == 0 && urgency > 0 && (load.LacksCores || before.WritesOnce))
-        {
-            limit = new DiskLimit(load.BestBytes, limit.Requests).WithGuess();
-        }
-
-        var needs = new Needs(Usable(limit, settings.Scale), load, settings.Scale);
+        limit = limit.Bytes == 0 && isAnyUrgent ? new DiskLimit(load.BestBytes, limit.Requests).WithGuess() : limit;
+        var usable = Usable(limit, scale);
+        var needs = new Needs(Usable(new(limit.Bytes, load.ProbeRequests ?? limit.Requests), scale), load, scale);
 
         // A device that queues takes fewer records, which must not pass for a load that fits again.
-        var isFull = (needs.WithJournal + needs.Background).ShareOf(needs.Limit) > FullShare
-            || (before.WritesOnce && load.IsSaturated);
-        var writesOnce = isFull && limit.Bytes > 0 && !load.IsJournalApart;
-        var roundSeconds = writesOnce ? ChooseRound(needs, urgency, settings) : 0;
+        var isFull = limit.Bytes > 0 && (isAnyUrgent || (before.WritesOnce && load.IsSaturated)
+            || (needs.WithJournal + needs.Background).ShareOf(needs.Limit) > FullShare);
+        var writesOnce = isFull && !load.IsJournalApart;
+        var movesCommits = writesOnce && needs.Gain > (isAnyUrgent ? GainMin / 5 : GainMin);
         var isRateHigh = load.RecordBytes
             >= settings.DirectBytesPerSecondMin * (load.LacksCores ? 0.25 : before.IsRateHigh ? 0.7 : 1);
-        var spareShare = FullShare - needs.LeastShare(beside: default, LongestRound(settings));
-        var rate = limit.Bytes > 0 ? limit.Bytes : load.BestBytes;
-        var pieceBytes = Math.Max(PieceBytesMin, rate * Math.Max(PieceSeconds, 2 * load.LatencySeconds));
-        var urgentBytes = Math.Max(pieceBytes, UrgentPieces * PieceSeconds * rate);
+        var areRequestsScarce = movesCommits || (writesOnce && (load.IsSaturated || load.ProbeRequests is not null))
+            || needs.LeastShare(beside: default) > FullShare;
 
-        // Small commits on another device wait behind no piece, so pieces may be large enough to leave no gaps.
-        var sharedBytes = load.IsJournalApart ? Math.Sqrt(pieceBytes * urgentBytes) : pieceBytes;
+        // Steps leave room for a piece of background work, so the device holds no more beside it.
+        var takenSeconds = load.IsJournalApart ? 0 : Math.Min(1, busyCount) * TurnPlan.PieceSeconds;
+        var roundSeconds = Math.Max(
+            Math.Max(ShortRoundSeconds - takenSeconds, RoundLatencies * load.LatencySeconds),
+            movesCommits ? RoundRequests / usable.Requests : 0);
+        var rate = limit.Bytes > 0 ? limit.Bytes : load.BestBytes;
         return new DiskPlan
         {
+            Limit = usable,
             WritesOnce = writesOnce,
+            MovesCommits = movesCommits,
+            AtOnceBytesMax = movesCommits ? scale.MovedCommitBytesMin - 1 : scale.SmallCommitBytesMax,
             RoundSeconds = roundSeconds,
             ForCommits = needs.LeftByBackground,
-            MovesCommits = writesOnce && (needs.Gain > GainMin || urgency > 0),
-            CachedFrom = roundSeconds > 0 || spareShare < 0 || (writesOnce && load.IsSaturated)
-                ? ChooseCached(needs, backlogs, settings, roundSeconds)
+            CachedFrom = areRequestsScarce ? ChooseCached(needs, backlogs, settings)
                 : isRateHigh ? Readers.Expected : Readers.None,
             IsRateHigh = isRateHigh,
-            PieceBytes = (int)Math.Min(pieceBytes, PieceBytesMax),
-
-            // Producers that need more than half of the disk make the pieces smaller, and so keep their rate.
-            SharedBytes = sharedBytes * Math.Pow(Math.Clamp(2 * spareShare / FullShare, 0, 1), 2)
-                / Math.Max(1, busyCount),
-            UrgentBytes = urgentBytes,
+            WriteOutBytes = ChooseWriteOut(rate, usable, load, takenSeconds),
+            Turns = new TurnPlan(usable with { Bytes = rate }, load, busyCount, roundSeconds, settings.LatencyMsMax),
         };
     }
 
-    /// <summary>The bytes that a class may have in flight, which is also the size of its largest piece.</summary>
-    /// <param name="backlog">The backlog of that class.</param>
-    /// <param name="hasCommits">Whether the device makes commits. Otherwise there is nothing to protect.</param>
-    public int InFlightBytesOf(in Backlog backlog, bool hasCommits)
+    /// <summary>The time that the device needs for some work; 0 while its limit is unknown.</summary>
+    public double SecondsOf(DiskCost cost) => cost.ShareOf(Limit);
+
+    /// <summary>The same for a commit that takes the cheaper way.</summary>
+    public double SecondsOf(int sizeInBytes, bool mayUseJournal, bool isCached, PlannerScale scale)
     {
-        var shared = Math.Max(PieceBytesMin, SharedBytes * (1 + Math.Min(1, backlog.Urgency)));
-        var bytes = shared * Math.Pow(Math.Max(1, UrgentBytes / shared), Math.Max(0, backlog.Urgency - 1));
-        return hasCommits ? (int)Math.Min(bytes, PieceBytesMax) : PieceBytesMax;
+        var once = DiskCost.ToSegment(sizeInBytes, scale, isCached);
+        return DiskCost.LeastShare(once, mayUseJournal ? DiskCost.ThroughJournal(sizeInBytes, scale) : once, Limit);
     }
-
-    /// <summary>Whether a class gets only one piece for each step of the flusher, as long as commits wait.</summary>
-    public bool HoldsBack(in Backlog backlog) => WritesOnce && !backlog.IsProtective;
-
-    private static double LongestRound(DiskSettings settings) => settings.LatencyMsMax / RoundsPerLatency / 1000;
 
     // A stream is never short of requests: a device that cannot carry one shows that as a lower limit of its bytes.
     private static DiskLimit Usable(DiskLimit limit, PlannerScale scale) => limit with
@@ -139,20 +136,21 @@ internal readonly record struct DiskPlan
         Requests = Math.Max(RequestsShare * limit.Requests, DiskCost.OfStream(limit.Bytes, scale).Requests),
     };
 
-    /// <summary>The length of a round on a full disk; 0 where longer rounds would gain nothing.</summary>
-    private static double ChooseRound(in Needs needs, double urgency, DiskSettings settings)
+    private static int ChooseWriteOut(double rate, DiskLimit usable, in DiskLoad load, double takenSeconds)
     {
-        var longest = LongestRound(settings);
-        var shortest = Math.Min(RoundRequests / needs.Limit.Requests, longest);
-        return double.Lerp(needs.Gain > GainMin ? shortest : 0, longest, urgency);
+        var seconds = Math.Max(WriteOutSeconds - takenSeconds, 2 * load.LatencySeconds);
+        var bytes = Math.Clamp(rate * seconds, WriteOutBytesMin, WriteOutBytesMax);
+
+        // A probe must ask for its second copy now, and leave no debt. That may take half of the requests.
+        return (int)(load.ProbeRequests is null ? bytes
+            : Math.Clamp(2 * load.SmallBytes / usable.Requests, WriteOutBytesMin / 4, bytes));
     }
 
     /// <summary>
     /// Whose records keep their copy in the page cache on a full disk, although that takes requests. The copy saves a
     /// read only if it is still there when the reader comes, and a late consumer must not cost producers their rate.
     /// </summary>
-    private static Readers ChooseCached(
-        in Needs needs, ReadOnlySpan<Backlog> backlogs, DiskSettings settings, double roundSeconds)
+    private static Readers ChooseCached(in Needs needs, ReadOnlySpan<Backlog> backlogs, DiskSettings settings)
     {
         var (isTaskNear, isReaderNear) = (true, true);
         foreach (var backlog in backlogs)
@@ -162,7 +160,7 @@ internal readonly record struct DiskPlan
             isReaderNear &= fits || backlog.Kind is not (BacklogKind.Consumers or BacklogKind.Followers);
         }
 
-        return isReaderNear && needs.LeastShare(beside: default, roundSeconds, isCached: true) <= CachingShareMax
+        return isReaderNear && needs.LeastShare(beside: default, isCached: true) <= CachingShareMax
             ? Readers.Late
             : isTaskNear ? Readers.BackgroundTask : Readers.Nobody;
     }
@@ -175,12 +173,8 @@ internal readonly record struct DiskPlan
         /// <summary>The producers' cost if all small commits take the journal.</summary>
         public DiskCost WithJournal => Load.Fixed + Journaled;
 
-        /// <summary>
-        /// The share of the cost that writing once saves. The commits count as they are, because producers that have
-        /// all their requests in flight send no more in a long round.
-        /// </summary>
-        public double Gain =>
-            1 - (LeastShare(Background, roundSeconds: 0) / (Large + Journaled + Background).ShareOf(Limit));
+        /// <summary>The share of the cost that writing once saves.</summary>
+        public double Gain => 1 - (LeastShare(Background) / (Large + Journaled + Background).ShareOf(Limit));
 
         private DiskCost Journaled => Load.IsJournalApart
             ? DiskCost.OfStream(Load.SmallBytes, Scale)
@@ -199,9 +193,9 @@ internal readonly record struct DiskPlan
 
         /// <summary>The share of the limit that producers and other work need, with the best use of the journal.
         /// </summary>
-        public double LeastShare(DiskCost beside, double roundSeconds, bool isCached = false)
+        public double LeastShare(DiskCost beside, bool isCached = false)
         {
-            var commitBytes = Load.SmallCommitBytesAt(roundSeconds);
+            var commitBytes = Load.SmallCommits > 0 ? Load.SmallBytes / Load.SmallCommits : 0;
             var once = commitBytes < Scale.MovedCommitBytesMin
                 ? Journaled
                 : DiskCost.ToSegment(commitBytes, Scale, isCached) * (Load.SmallBytes / commitBytes);

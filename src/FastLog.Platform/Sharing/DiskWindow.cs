@@ -27,13 +27,12 @@ internal struct DiskWindow
     /// <summary>What logs without syncs have sent to the device.</summary>
     public long UnsyncedBytes;
 
-    /// <summary>How many different logs had small commits.</summary>
-    public int SmallLogsCount;
-
     /// <inheritdoc cref="DiskLoad.LacksCores"/>
     public bool LacksCores;
 
-    public bool HasUrgentBacklog;
+    /// <summary>Whether a backlog waits for the disk and drains slowly. It takes whatever more the device has.
+    /// </summary>
+    public bool HasWaitingBacklog;
 
     private DiskCost _cost;
     private DiskCost _fixed;
@@ -41,6 +40,7 @@ internal struct DiskWindow
     private long _smallBytes;
     private long _smallCommitsCount;
     private long _onceBytes;
+    private long _journaledBytes;
 
     /// <inheritdoc cref="RoundSplit.LacksRequests"/>
     public bool LacksRequests { get; private set; }
@@ -49,7 +49,7 @@ internal struct DiskWindow
     public readonly bool WroteOnce => _onceBytes > 0;
 
     /// <summary>The journal's copy as a share of the bytes that the rounds cost.</summary>
-    public readonly double JournalShare => (_smallBytes - _onceBytes) / Math.Max(1, _cost.Bytes);
+    public readonly double JournalShare => _journaledBytes / Math.Max(1, _cost.Bytes);
 
     public void Add(in RoundSplit round)
     {
@@ -57,6 +57,7 @@ internal struct DiskWindow
         _smallBytes += round.SmallBytes;
         _smallCommitsCount += round.SmallCommitsCount;
         _onceBytes += round.MovedBytes;
+        _journaledBytes += round.JournaledBytes;
         LacksRequests |= round.LacksRequests;
     }
 
@@ -85,7 +86,6 @@ internal struct DiskWindow
             RecordBytes = _recordBytes / Seconds,
             SmallBytes = _smallBytes / Seconds,
             SmallCommits = _smallCommitsCount / Seconds,
-            SmallLogsCount = SmallLogsCount,
             Fixed = (ofProducers + DiskCost.OfStream(UnsyncedBytes, scale)) * (1 / Seconds),
             BackgroundBytes = (BackgroundBytes + copiedBytes) / Seconds,
         };

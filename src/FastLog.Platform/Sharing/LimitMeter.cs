@@ -1,63 +1,80 @@
 namespace FastLog.Platform.Sharing;
 
 /// <summary>
-/// Keeps the limit of one device, which starts from the settings or the last run. A throttled volume looks idle until
-/// it meets a cap, so only two things change the bytes: a higher rate that the device has kept up, and the rate at
-/// which the journal queued. The requests rise while the device moves all its bytes, and fall when it does not.
-/// A state machine.
+/// Keeps the limit of one device, which starts from the settings or the last run. It gathers windows into
+/// <see cref="LimitEvidence"/>, and has one action for each finding. A state machine.
+/// <para>A throttled volume looks idle until it meets a cap, so it never shows that it has recovered while the plan
+/// spares it. A probe therefore takes requests from the plan step by step, and the journal asks for more bytes.</para>
 /// </summary>
 internal sealed class LimitMeter(PlannerScale scale)
 {
     /// <summary>Commits that queue at a lower rate wait for something else than bytes.</summary>
     public const double BytesPerSecondMin = 1e6;
 
-    /// <summary>Two measurements of one cap differ by less than this share.</summary>
-    private const double Tolerance = 0.07;
-
-    /// <summary>One window may be a volume's burst or a stall of the machine, so each conclusion needs three.</summary>
+    /// <summary>One window may be a volume's burst or a stall of the machine, so each finding needs three.</summary>
     private const int WindowsCount = 3;
+    private const int NotesMax = 64;
 
-    /// <summary>The requests rise quickly up to where they last ran out, and slowly beyond that while commits
-    /// queue anyway.</summary>
+    /// <summary>The requests rise by this factor up to where they last ran out.</summary>
     private const double QuickGrowth = 1.2;
-    private const double SlowGrowth = 1.005;
 
-    /// <summary>A volume that has grown would never show it while the plan spares it. So measured bytes expire after
-    /// this time of writing once, and the journal measures them again.</summary>
-    private const double ExpirySeconds = 600;
+    /// <summary>They rise by this factor beyond that, while commits queue anyway.</summary>
+    private const double SlowGrowth = 1.05;
+
+    /// <summary>Each step of a probe leaves the plan this share of the requests that it has used.</summary>
+    private const double ProbeShare = 0.8;
+
+    /// <summary>A device that has recovered is taken to do at least so many times what it carries with ease.</summary>
+    private const double RecoveredFactor = 1.25;
+
+    /// <summary>A figure that has fallen is trusted for this time, because the cause may have been a dip.</summary>
+    private const double LoweredSeconds = 15;
+
+    /// <summary>Any other limit is trusted for this time, because a volume may be given a higher cap.</summary>
+    private const double VerifiedSeconds = 600;
 
     private readonly DiskLimit[] _recent = new DiskLimit[WindowsCount];
+    private readonly Queue<LimitNote> _notes = new(NotesMax);
     private DiskLimit _configured;
+    private double _now;
     private long _windowsCount;
     private int _queuedCount;
     private int _unjudgedCount;
-    private double _onceSeconds;
-    private double _requestsCeiling = double.PositiveInfinity;
+    private double _verifiedAt;
+    private double _assumedBytes;
+    private double _confirmedBytes;
+    private double _earlierBytes;
 
-    /// <summary>The bytes that the device moved when the requests last got the blame.</summary>
-    private double _blamedAtBytes = double.PositiveInfinity;
-
-    /// <summary>The requests before the last conclusion, which tell whether that raised or lowered them.</summary>
-    private double _requestsBefore;
+    /// <summary>The rates at which the requests last ran out, the limit then, and when; null for never.</summary>
+    private (DiskLimit Rates, double LimitBytes, double At)? _ranOut;
 
     public DiskLimit Limit { get; private set; }
 
-    /// <summary>The limit that the plan is made for. Bytes that have expired give way to those of the settings.
-    /// </summary>
-    public DiskLimit Current => _onceSeconds < ExpirySeconds ? Limit
-        : Limit with { Bytes = _configured.Bytes > 0 ? Math.Max(_configured.Bytes, Limit.Bytes) : 0 };
+    /// <inheritdoc cref="DiskLoad.ProbeRequests"/>
+    public double? ProbeRequests { get; private set; }
 
     /// <inheritdoc cref="DiskLoad.BestBytes"/>
     public double BestBytes { get; private set; }
+
+    /// <summary>The last findings that have changed something, the oldest first.</summary>
+    public IReadOnlyCollection<LimitNote> Notes => _notes;
+
+    /// <summary>Fewer requests than a stream takes mean nothing, and would take long to rise again.</summary>
+    private double RequestsMin => DiskCost.OfStream(Limit.Bytes, scale).Requests;
+
+    private double HighestBytes => Math.Max(BestBytes, _assumedBytes);
 
     /// <summary>Starts again from what the settings or the last run say.</summary>
     /// <param name="limit">Where to start.</param>
     /// <param name="configured">What the settings say of that; 0 for a key that is not set.</param>
     public void Assume(DiskLimit limit, DiskLimit configured)
     {
-        (Limit, _configured, _blamedAtBytes) = (limit.WithGuess(), configured, double.PositiveInfinity);
-        _requestsCeiling = configured.Requests > 0 ? configured.Requests : double.PositiveInfinity;
-        (_requestsBefore, _queuedCount, _unjudgedCount, _onceSeconds) = (Limit.Requests, 0, 0, 0);
+        (Limit, _configured, _assumedBytes, ProbeRequests) = (limit.WithGuess(), configured, limit.Bytes, null);
+        _ranOut = configured.Requests > 0 ? (limit, double.PositiveInfinity, _now) : null;
+        (_queuedCount, _unjudgedCount) = (0, 0);
+
+        // The last run may have ended in a dip, so what it has stored is soon verified.
+        _verifiedAt = configured.Bytes > 0 ? _now : _now + LoweredSeconds - VerifiedSeconds;
     }
 
     /// <param name="window">What the device has just done.</param>
@@ -65,103 +82,123 @@ internal sealed class LimitMeter(PlannerScale scale)
     public void Observe(in DiskWindow window, bool isSaturated)
     {
         var rates = _recent[_windowsCount++ % WindowsCount] = window.Rates(scale);
-        var (least, median) = InOrder(_recent[0], _recent[1]);
-        (median, var most) = InOrder(median, _recent[2]);
-        (least, median) = InOrder(least, median);
-        if (Limit.Bytes > 0 && least.Bytes > Limit.Bytes)
-        {
-            SetBytes(least.Bytes);
-        }
-
-        // An urgent backlog cannot spare the time for a measurement, and shows by itself what more the device has.
-        _onceSeconds += window.WroteOnce && !window.HasUrgentBacklog ? window.Seconds : 0;
+        _now += window.Seconds;
         _queuedCount = isSaturated && rates.Bytes >= BytesPerSecondMin ? Math.Min(_queuedCount + 1, WindowsCount) : 0;
-        if (++_unjudgedCount >= WindowsCount && _queuedCount is 0 or WindowsCount)
+        var evidence = Gather(window);
+        BestBytes = Math.Max(BestBytes, evidence.Least.Bytes);
+
+        // Producers pay for a queue that a probe has caused, so its first window is enough.
+        var areAlike = ++_unjudgedCount >= WindowsCount && _queuedCount is 0 or WindowsCount;
+        if (!areAlike && !(evidence.IsProbe && _queuedCount == 1))
         {
-            var requests = Limit.Requests;
-            Judge(window, least, median, most);
-            (_requestsBefore, _unjudgedCount) = (requests, 0);
+            return;
         }
 
-        BestBytes = Math.Max(BestBytes, least.Bytes);
+        var before = (Limit, ProbeRequests);
+        (_unjudgedCount, _earlierBytes) = (0, evidence.Median.Bytes);
+        Act(evidence);
+        if ((Limit, ProbeRequests) != before && evidence.Finding != LimitFinding.Nothing)
+        {
+            _ = _notes.Count == NotesMax ? _notes.Dequeue() : default;
+            _notes.Enqueue(new LimitNote(_now, evidence, Limit));
+        }
     }
 
     private static (DiskLimit Slower, DiskLimit Faster) InOrder(DiskLimit one, DiskLimit other) =>
         one.Bytes <= other.Bytes ? (one, other) : (other, one);
 
-    private void Judge(in DiskWindow last, DiskLimit least, DiskLimit median, DiskLimit most)
+    private LimitEvidence Gather(in DiskWindow last)
     {
-        // Two short windows speak against requests that have just changed. Settled ones take three.
-        var (bytes, requests) = Current;
-        var hasChanged = Math.Abs(requests - _requestsBefore) > Tolerance * requests / 2;
-        var share = bytes > 0 ? (hasChanged ? median : most).Bytes / bytes : 0;
+        var (least, median) = InOrder(_recent[0], _recent[1]);
+        (median, var most) = InOrder(median, _recent[2]);
+        (least, median) = InOrder(least, median);
 
-        // A rate that swings has another cause than a cap, such as new files. But background work fills each pause of
-        // the commits, so beside it the windows differ only by the long steps that end in them.
-        var isSteady = most.Bytes < QuickGrowth * least.Bytes;
-        var isFilled = last.BackgroundBytes > Tolerance * last.MovedBytes && !last.LacksCores;
-        if (share >= 1 - Tolerance)
+        // A device that queues shows its recovery by itself, so one probe of such a limit is enough.
+        var isLowered = Limit.Bytes < (1 - LimitEvidence.Tolerance) * HighestBytes
+            && (_queuedCount == 0 || Math.Abs(Limit.Bytes - _confirmedBytes) > LimitEvidence.Tolerance * Limit.Bytes);
+        return new LimitEvidence
         {
-            // The bytes are the tighter cap, so the device may have requests to spare.
-            var rises = last.LacksRequests && median.Bytes >= (1 - Tolerance) * bytes;
-            _requestsCeiling *= rises && _queuedCount > 0 && requests >= _requestsCeiling ? SlowGrowth : 1;
-            SetRequests(rises ? Math.Min(requests * QuickGrowth, _requestsCeiling) : requests);
-        }
-        else if (_queuedCount == 0 && bytes > 0 && isFilled && last.LacksRequests && requests < _requestsBefore)
-        {
-            // Fewer requests have ended the queue, but the bytes have not come back, so the device has lost them.
-            SetBytes(Math.Min(bytes, most.Bytes));
-            _onceSeconds = 0;
-        }
-        else if (_queuedCount == 0)
-        {
-            // Either the load has fallen, or the last rise was too much.
-            SetRequests(_requestsBefore > 0 ? Math.Min(requests, _requestsBefore) : requests);
-        }
-        else if (last.WroteOnce && bytes > 0)
-        {
-            // The requests get the blame first. If the bytes stay short, that repeats until the journal takes all.
-            // A window within one long step has planned no requests, and so says nothing about them.
-            _requestsCeiling = most.Requests > 0 ? Math.Min(most.Requests, requests) : requests;
-            _blamedAtBytes = share * bytes;
-            SetRequests(_requestsCeiling * share);
-        }
-        else if (!last.WroteOnce && (isSteady || isFilled) && !MeetsSetRequests(most))
-        {
-            // A steep fall may be a passing dip, and writing once may never show that it is over. So it expires soon.
-            var isDoubted = !isFilled && _configured.Bytes == 0 && QuickGrowth * median.Bytes < Limit.Bytes;
-            _onceSeconds = isDoubted ? ExpirySeconds - last.Seconds : 0;
-
-            // Background work soon shows that a limit is too low, but nothing shows that one is a little too high.
-            SetBytes(isFilled ? Math.Max(least.Bytes, median.Bytes / QuickGrowth) : median.Bytes);
-        }
+            Limit = Limit,
+            Configured = _configured,
+            Least = least,
+            Median = median,
+            Most = most,
+            EarlierBytes = _queuedCount == WindowsCount ? _earlierBytes : null,
+            HasQueued = _queuedCount > 0,
+            IsFilled = last.BackgroundBytes > LimitEvidence.Tolerance * last.MovedBytes && !last.LacksCores,
+            HasWaitingBacklog = last.HasWaitingBacklog,
+            WroteOnce = last.WroteOnce,
+            LacksRequests = last.LacksRequests,
+            IsUnverified = _now - _verifiedAt >= (isLowered ? LoweredSeconds : VerifiedSeconds),
+            IsProbe = ProbeRequests is not null,
+        };
     }
 
-    // Large commits that queue at the configured requests say nothing about the bytes.
-    private bool MeetsSetRequests(DiskLimit rates) =>
-        _configured.Requests > 0 && QuickGrowth * rates.Requests >= _configured.Requests;
-
-    private void SetRequests(double requests) => Limit = Limit with { Requests = requests };
-
-    private void SetBytes(double bytes)
+    private void Act(in LimitEvidence seen)
     {
-        var guess = new DiskLimit(bytes, Requests: 0).WithGuess();
-        if (Limit.Bytes > 0 && Math.Abs(bytes - Limit.Bytes) > Tolerance * Limit.Bytes)
+        // The device can do what it has done in each of the windows. A probe compares with the old bytes to its end.
+        if (Limit.Bytes > 0 && seen.Finding != LimitFinding.Unverified)
         {
-            // On what seems another device, the requests are found from below. Too many would hide its bytes.
-            // A return to an earlier rate may be the end of a dip, so it takes a larger jump.
-            var isOtherDevice = bytes > QuickGrowth * Math.Clamp(BestBytes, Limit.Bytes, QuickGrowth * Limit.Bytes);
-
-            // Bytes that were too high may have got the requests blamed. They are cleared only if fewer of them move
-            // no more bytes, or a disk whose rate swings would try them again after each dip.
-            var isCleared = bytes < Limit.Bytes && (1 - Tolerance) * bytes < _blamedAtBytes;
-            _requestsCeiling = isOtherDevice || isCleared ? double.PositiveInfinity : _requestsCeiling;
-            Limit = isOtherDevice ? guess : Limit;
+            Limit = Limit with { Bytes = Math.Max(Limit.Bytes, seen.Least.Bytes) };
         }
 
-        // Fewer requests than a stream takes mean nothing, and would take long to rise again.
-        Limit = Limit.Requests > 0
-            ? new(bytes, Math.Max(Limit.Requests, DiskCost.OfStream(bytes, scale).Requests))
-            : guess;
+        switch (seen.Finding)
+        {
+            case LimitFinding.MoreBytes when Limit.Bytes > LimitEvidence.SwingMax * seen.Limit.Bytes:
+                // A dip has ended, so a probe may find even more.
+                _verifiedAt = _now - LoweredSeconds;
+                break;
+            case LimitFinding.SpareRequests:
+                RaiseRequests(mayPass: seen.HasQueued && seen.MeetsLimit);
+                break;
+            case LimitFinding.TooManyRequests:
+                LowerRequests(seen);
+                break;
+            case LimitFinding.ByteCap:
+                SetCap(seen);
+                break;
+            case LimitFinding.Unverified:
+                var usedRequests = ProbeRequests ?? Math.Min(Limit.Requests, seen.Median.Requests);
+                ProbeRequests = Math.Max(RequestsMin, ProbeShare * usedRequests);
+                break;
+            case LimitFinding.Confirmed:
+                (ProbeRequests, _verifiedAt, _confirmedBytes) = (null, _now, Limit.Bytes);
+                break;
+            case LimitFinding.Recovered:
+                Assume(new(Math.Max(HighestBytes, RecoveredFactor * Limit.Bytes), _configured.Requests), _configured);
+                break;
+        }
+
+        Limit = Limit with { Requests = Math.Max(Limit.Requests, RequestsMin) };
+    }
+
+    private void RaiseRequests(bool mayPass)
+    {
+        // Where the requests ran out under a far lower limit says nothing about the device as it is now.
+        var ceiling = _ranOut is not var (rates, bytes, at) || Limit.Bytes > LimitEvidence.SwingMax * bytes
+            ? double.PositiveInfinity
+            : Math.Max(rates.Requests, Limit.Requests * (mayPass && _now - at >= LoweredSeconds ? SlowGrowth : 1));
+        Limit = Limit with { Requests = Math.Min(QuickGrowth * Limit.Requests, ceiling) };
+    }
+
+    // The requests get the blame first. If the bytes stay short, that repeats until the journal takes all commits.
+    private void LowerRequests(in LimitEvidence seen)
+    {
+        // A window within one long step has planned no requests, and so says nothing about them.
+        var requests = seen.Most.Requests > 0 ? Math.Min(seen.Most.Requests, Limit.Requests) : Limit.Requests;
+        _ranOut = (seen.Most with { Requests = requests }, Limit.Bytes, _now);
+        Limit = Limit with { Requests = requests * Math.Min(1, seen.Most.Bytes / Limit.Bytes) };
+    }
+
+    private void SetCap(in LimitEvidence seen)
+    {
+        // Background work soon shows that a limit is too low, but nothing shows that one is a little too high.
+        var bytes = seen.IsFilled
+            ? Math.Max(seen.Least.Bytes, seen.Median.Bytes / LimitEvidence.SwingMax)
+            : seen.Median.Bytes;
+
+        // The requests were blamed wrongly if fewer of them move no more bytes.
+        _ranOut = (1 - LimitEvidence.Tolerance) * bytes < _ranOut?.Rates.Bytes ? null : _ranOut;
+        (Limit, _verifiedAt) = ((Limit with { Bytes = bytes }).WithGuess(), _now);
     }
 }

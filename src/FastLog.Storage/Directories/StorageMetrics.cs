@@ -71,6 +71,17 @@ public static class StorageMetrics
             () => PerDirectory(directories, directory => (long)directory.CommitLoad.DeviceBytesPerSecond),
             null,
             "Bytes per second that the device is known to take at most; 0 while that is unknown.");
+        meter.CreateObservableGauge(
+            "fastlog.commit.device.iops",
+            () => PerDirectory(directories, directory => (long)directory.Disk.Device.Limit.Requests),
+            null,
+            "Requests per second that the device is estimated to take at most; 0 while that is unknown.");
+        meter.CreateObservableGauge(
+            "fastlog.commit.round.target",
+            () => directories.Select(
+                directory => new Measurement<double>(directory.Disk.Device.Plan.RoundSeconds, Tag(directory))),
+            "s",
+            "Device time that one round of segment writes is planned to take, once the device's limit is known.");
     }
 
     private static void AttachFiles(Meter meter, IReadOnlyList<LogDirectory> directories)

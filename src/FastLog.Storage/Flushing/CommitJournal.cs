@@ -14,7 +14,8 @@ namespace FastLog.Storage;
 /// <para>Lock order: a log's lock, then this one. A log that is cut asks for <see cref="Forget"/> under its own lock,
 /// after it has counted the cut: an entry written before that is forgotten, and none is written after it.</para>
 /// </summary>
-internal sealed partial class CommitJournal(IFileSystem files, string directory, int halfBytes) : IDisposable
+internal sealed partial class CommitJournal(IFileSystem files, string directory, int halfBytes)
+    : IScheduledJournal, IDisposable
 {
     public const string FileName = JournalNames.File;
 
@@ -52,7 +53,10 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
 
     public string FilePath => Place.FilePath;
 
-    /// <summary>How much the half in use holds, as a share of what the other one held. Asks for no lock.</summary>
+    public bool IsUsable => Failure is null;
+
+    public bool IsApart => Place.Folder is not null;
+
     public double FilledShare => (double)Volatile.Read(ref _usedBytes) / Volatile.Read(ref _otherBytes);
 
     /// <summary>Told when a half is full: its logs are to be synced, then <see cref="Free"/> is to be called with the number.</summary>

@@ -1,62 +1,59 @@
 using FastLog.Platform.Sharing;
+using FastLog.Storage.Parts;
 
 namespace FastLog.Storage.Flushing;
 
 /// <summary>
-/// Says what the flusher does next. A round takes all logs that wait, which the device's plan divides into a journal
-/// step and a segment step. These run side by side. Segment steps run one at a time, and take the due catch-ups along.
-/// <para>The next round begins when the journal step is over, so small commits do not wait for segments. Where the
-/// plan gives rounds a length, it waits for that and for the segment step: longer rounds need fewer writes.</para>
-/// <para>A log is in one round at a time, since a commit counts on the one before it. The flusher calls the schedule
+/// Says what the flusher does next. Steps of the journal and of the segments run side by side, and neither kind waits
+/// for the other. A journal step takes all commits that would gain nothing by waiting. The others wait for a round,
+/// which takes a few milliseconds' worth of them whenever the last segment step is over, and the due catch-ups too.
+/// <para>A log is in one step at a time, since a commit counts on the one before it. The flusher calls the schedule
 /// under its lock.</para>
 /// </summary>
-internal sealed class CommitSchedule(LogDirectoryOptions options, CommitJournal? journal, DiskDevice device)
+internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJournal? journal, DiskDevice device)
 {
-    /// <summary>When so much waits, its round begins before the last journal step is over.</summary>
+    /// <summary>When so much waits for the journal, its step begins before the last one is over.</summary>
     // Whoever comes later waits for one more sync. That pays only where the bytes take longer than the sync.
     public const int EarlyRoundBytesMin = 1024 * 1024;
 
-    /// <summary>Write-out costs a sync of each log, so its pieces are no smaller on a slow device.</summary>
-    private const int WriteOutBytesMin = 256 * 1024;
-
     private readonly WriteOutQueue _writeOuts = new();
     private readonly CatchUpQueue _catchUps = new();
-    private readonly RoundPace _pace = new();
+    private readonly RoundQueue _forRounds = new(options.PlannerScale);
 
-    // The logs that wait or are in a round, and whether each has asked for another commit since.
-    private readonly Dictionary<LogCommits, bool> _logs = [];
-    private readonly List<LogCommits> _waiting = [];
-    private readonly List<LogCommits> _forSegments = [];
-    private readonly List<(LogCommits Log, int SizeInBytes)> _small = [];
-    private long _waitingBytes;
+    // The logs that wait or are in a step, and whether each has asked for another commit since.
+    private readonly Dictionary<IScheduledLog, bool> _logs = [];
+    private readonly List<IScheduledLog> _metadata = [];
+    private readonly List<IScheduledLog> _forJournal = [];
+    private readonly List<IScheduledLog> _leftToJournal = [];
+    private readonly List<RoundQueue.Commit> _round = [];
+    private long _forJournalBytes;
+    private double _journalSeconds;
+    private DiskCost _costSinceRound;
     private int _journalStepsCount;
-    private CommitStep? _segmentStep;
+    private bool _hasSegmentStep;
     private double? _pauseEndMs;
     private bool _hasStopped;
     private DiskPlan _plan = device.Plan;
 
-    /// <summary>A long round has one segment step. A second one for write-out would hold up the next round.</summary>
-    private bool _hasHadSegmentStep;
-
     public bool HasCommits => _logs.Count > 0;
 
-    /// <summary>Whether logs wait for the end of a pause between two rounds.</summary>
-    public bool IsPausing => _waiting.Count > 0 && _pauseEndMs is not null;
+    /// <summary>Whether logs wait for the end of <c>log.flush.backoff.ms</c>.</summary>
+    public bool IsPausing => _forJournal.Count > 0 && _pauseEndMs is not null;
 
     private double NowMs => 1000 * device.Now;
 
     private double FilledShare => journal?.FilledShare ?? 0;
 
-    private bool IsJournalApart => journal is { Failure: null, Place.Folder: not null };
+    private bool IsJournalApart => journal is { IsUsable: true, IsApart: true };
 
-    private int PieceBytes => (int)options.PlannerScale.Shrink(Math.Max(WriteOutBytesMin, _plan.PieceBytes));
+    private int WriteOutBytes => (int)options.PlannerScale.Shrink(_plan.WriteOutBytes);
 
-    private bool IsRoundDue => _waiting.Count > 0
-        && (_journalStepsCount == 0 || (_journalStepsCount == 1 && _waitingBytes >= EarlyRoundBytesMin))
-        && !_pace.IsRunning
-        && !IsPausing;
+    private bool IsJournalDue => (_leftToJournal.Count > 0 || (_forJournal.Count > 0 && !IsPausing))
+        && (_journalStepsCount == 0 || (_journalStepsCount == 1 && _forJournalBytes >= EarlyRoundBytesMin));
 
-    public void Add(LogCommits log)
+    private bool IsRoundDue => !_hasSegmentStep && (_metadata.Count > 0 || !_forRounds.IsEmpty);
+
+    public void Add(IScheduledLog log)
     {
         if (!_logs.TryAdd(log, false))
         {
@@ -75,40 +72,45 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, CommitJournal?
 
     /// <summary>Whether a runner should come. It waits out a pause by itself.</summary>
     public bool HasStep(Work work) =>
-        (work.HasFlag(Work.Commits) && (IsRoundDue || IsPausing || (_segmentStep is null && _forSegments.Count > 0)))
-        || (work.HasFlag(Work.CatchUps) && _segmentStep is null && CatchUpInMs() == 0);
+        (work.HasFlag(Work.Commits) && (IsJournalDue || IsPausing || IsRoundDue))
+        || (work.HasFlag(Work.CatchUps) && !_hasSegmentStep && CatchUpInMs() == 0);
 
     /// <summary>In how many ms time alone makes a step due; <see cref="Timeout.Infinite"/> for never.</summary>
     public int PauseMs() => IsPausing ? Math.Max(1, (int)Math.Round(_pauseEndMs!.Value - NowMs))
-        : _segmentStep is null && CatchUpInMs() is >= 0 and var dueMs ? Math.Max(1, dueMs)
+        : !_hasSegmentStep && CatchUpInMs() is >= 0 and var dueMs ? Math.Max(1, dueMs)
         : Timeout.Infinite;
 
     /// <summary>Fills an empty step with what is to be done now; false when there is nothing.</summary>
     /// <param name="step">The step.</param>
     /// <param name="work">What it may take up.</param>
-    /// <param name="isPaced">False for a caller that runs the commits itself, and cannot come back later.</param>
-    public bool TryBegin(CommitStep step, Work work, bool isPaced = true)
+    public bool TryBegin(CommitStep step, Work work)
     {
         _pauseEndMs = _pauseEndMs is { } endMs && NowMs < endMs ? endMs : null;
-        if (work.HasFlag(Work.Commits) && IsRoundDue && !(isPaced && TryPause()))
+
+        // Each kind of step may hand all of its commits to the other kind.
+        while (work.HasFlag(Work.Commits) && step.IsEmpty && (IsJournalDue || IsRoundDue))
         {
-            PlanRound(step.Commits);
+            _plan = device.Plan;
+            if (IsJournalDue)
+            {
+                FillJournalStep(step);
+            }
+            else
+            {
+                PlanRound(step);
+            }
         }
 
-        if (step.Commits.Count > 0)
+        if (work.HasFlag(Work.CatchUps) && !step.IsJournal && !_hasSegmentStep
+            && step.Commits is not [{ IsMetadata: true }, ..])
         {
-            step.IsJournal = true;
-            _journalStepsCount++;
-        }
-        else if (_segmentStep is null)
-        {
-            FillSegmentStep(step, work);
-            _segmentStep = step.IsEmpty ? null : step;
-            _hasHadSegmentStep |= _pace.IsRunning && !step.IsEmpty;
+            AddCatchUps(step);
         }
 
         if (!step.IsEmpty)
         {
+            _journalStepsCount += step.IsJournal ? 1 : 0;
+            _hasSegmentStep |= !step.IsJournal;
             step.BeganMs = NowMs;
             Measure();
         }
@@ -120,14 +122,14 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, CommitJournal?
     /// <param name="step">The step.</param>
     /// <param name="declined">The logs of a journal step that the journal could not take.</param>
     /// <param name="committedBytes">The bytes of the records that the step has committed.</param>
-    public void End(CommitStep step, HashSet<LogCommits> declined, long committedBytes)
+    public void End(CommitStep step, HashSet<IScheduledLog> declined, long committedBytes)
     {
         Count(step, committedBytes);
         foreach (var log in step.Commits)
         {
             if (step.IsJournal && declined.Remove(log))
             {
-                _forSegments.Add(log);
+                _forRounds.Add(log, mayUseJournal: false, step.BeganMs / 1000);
             }
             else if (_logs.Remove(log, out var hasAsked) && hasAsked)
             {
@@ -136,22 +138,9 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, CommitJournal?
             }
         }
 
-        if (step.IsJournal)
-        {
-            _journalStepsCount--;
-        }
-        else
-        {
-            _segmentStep = null;
-        }
-
+        _journalStepsCount -= step.IsJournal ? 1 : 0;
+        _hasSegmentStep &= step.IsJournal;
         step.Clear();
-        if (_pace.IsRunning && _journalStepsCount == 0 && _forSegments.Count == 0
-            && _segmentStep?.Commits.Count is null or 0)
-        {
-            _pace.End(device.Now);
-        }
-
         Measure();
     }
 
@@ -163,53 +152,148 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, CommitJournal?
         Measure();
     }
 
-    private int CatchUpInMs() => _hasHadSegmentStep && _pace.IsRunning ? Timeout.Infinite
-        : _hasHadSegmentStep && _pace.PauseLeft(device.Now) is > 0 and var seconds ? (int)Math.Ceiling(1000 * seconds)
-        : _writeOuts.HasStep ? 0
+    private int CatchUpInMs() => _writeOuts.HasStep ? 0
         : _catchUps.IsEmpty ? Timeout.Infinite
         : _catchUps.DueInMs(NowMs, FilledShare);
+
+    private bool MayUseJournal(IScheduledLog log) => journal is { IsUsable: true } && log.MayUseJournal;
+
+    private bool TakesJournalAtOnce(IScheduledLog log, int sizeInBytes) =>
+        sizeInBytes <= _plan.AtOnceBytesMax && MayUseJournal(log);
 
     private void Count(CommitStep step, long committedBytes)
     {
         if (step.IsJournal && committedBytes > 0)
         {
-            // A round also writes its padding and its receipt.
-            device.CountPlanned(IsJournalApart ? 0 : committedBytes + options.PlannerScale.BlockBytes);
-            _writeOuts.NoteJournaled(step.Commits, committedBytes, PieceBytes);
+            var paddingBytes = (long)DiskCost.OfJournalStep(options.PlannerScale).Bytes;
+            device.CountPlanned(IsJournalApart ? 0 : committedBytes + paddingBytes);
+            _writeOuts.NoteJournaled(step.Commits, committedBytes, WriteOutBytes, isCatchUpDue: CatchUpInMs() == 0);
         }
 
         // With the journal on another device, this one is too slow when write-out queues.
         if (IsJournalApart ? !step.IsJournal && (committedBytes > 0 || step.CatchUps.Count > 0) : committedBytes > 0)
         {
-            device.NoteStep(step.BeganMs / 1000, step.IsJournal, _pace.KeepsUp(device.Now));
+            // Rounds that overrun have met a cap too, although each may have taken all that waited.
+            var began = step.BeganMs / 1000;
+            var isLate = _plan.MovesCommits && device.Now - began > _plan.RoundSeconds;
+            device.NoteStep(began, step.IsJournal, step.IsFull || isLate);
         }
     }
 
-    private void AddWaiting(LogCommits log)
+    private void AddWaiting(IScheduledLog log)
     {
-        // The quorum must not wait for a round, or for a journal whose device hangs.
-        if (log.Set.Partition.IsMetadata)
+        var sizeInBytes = log.UncommittedBytes;
+        if (log.IsMetadata)
         {
-            _forSegments.Add(log);
-            return;
+            // The quorum must not wait in a queue, or for a journal whose device hangs.
+            _metadata.Add(log);
         }
-
-        _waiting.Add(log);
-        _waitingBytes += log.UncommittedBytes;
+        else if (options.FlushBackoffMs > 0 || TakesJournalAtOnce(log, sizeInBytes))
+        {
+            // A backoff gathers commits of every size here, and the journal's step then passes the larger ones on.
+            _forJournalBytes += sizeInBytes;
+            _forJournal.Add(log);
+        }
+        else
+        {
+            _forRounds.Add(log, MayUseJournal(log), device.Now);
+        }
     }
 
-    private void FillSegmentStep(CommitStep step, Work work)
+    private void FillJournalStep(CommitStep step)
     {
-        if (work.HasFlag(Work.Commits))
+        var split = new RoundSplit(_plan, options.PlannerScale, IsJournalApart);
+        step.Commits.AddRange(_leftToJournal);
+        _leftToJournal.Clear();
+        if (_pauseEndMs is null)
         {
-            step.Commits.AddRange(_forSegments);
-            _forSegments.Clear();
+            TakeForJournal(step.Commits, ref split);
         }
 
-        var takesCatchUps = work.HasFlag(Work.CatchUps) && !step.Commits.Exists(log => log.Set.Partition.IsMetadata);
-        while (takesCatchUps && step.CatchUps.Count == 0 && step.Finishes is null && CatchUpInMs() == 0)
+        step.IsJournal = step.Commits.Count > 0;
+        split.AddStep(step.IsJournal && !IsJournalApart ? DiskCost.OfJournalStep(options.PlannerScale) : default);
+        _journalSeconds = _plan.SecondsOf(split.Cost);
+        _costSinceRound = _plan.MovesCommits ? _costSinceRound + split.Cost : default;
+        device.NoteRound(split);
+    }
+
+    private void TakeForJournal(List<IScheduledLog> step, ref RoundSplit split)
+    {
+        // The logs have grown since they began to wait.
+        foreach (var log in _forJournal)
         {
-            var pieceBytes = PieceBytes;
+            if (Math.Max(0, log.UncommittedBytes) is var sizeInBytes && TakesJournalAtOnce(log, sizeInBytes))
+            {
+                split.AddJournaled(sizeInBytes);
+                step.Add(log);
+            }
+            else
+            {
+                _forRounds.Add(log, MayUseJournal(log), device.Now);
+            }
+        }
+
+        // After a step and not before it, so that an append on a quiet disk is still committed at once.
+        _pauseEndMs = options.FlushBackoffMs > 0 && _forJournalBytes > 0 ? NowMs + options.FlushBackoffMs : null;
+        _forJournalBytes = 0;
+        _forJournal.Clear();
+    }
+
+    private void PlanRound(CommitStep step)
+    {
+        step.Commits.AddRange(_metadata);
+        _metadata.Clear();
+        _forRounds.Take(_plan, _round);
+        var split = new RoundSplit(_plan, options.PlannerScale, IsJournalApart);
+        foreach (var commit in _round)
+        {
+            if (commit.IsSmall)
+            {
+                split.AddJournaled(commit.SizeInBytes);
+            }
+            else
+            {
+                split.AddToSegment(commit.SizeInBytes, commit.Log.IsCached);
+            }
+        }
+
+        var ownCost = DiskCost.OfSegmentStep(options.PlannerScale);
+        DivideRound(step.Commits, ref split, beside: _costSinceRound + ownCost);
+        split.AddStep(step.IsEmpty ? default : ownCost);
+        device.NoteRound(split);
+        (step.IsFull, _costSinceRound) = (!step.IsEmpty && !_forRounds.IsEmpty, default);
+        _round.Clear();
+    }
+
+    private void DivideRound(List<IScheduledLog> step, ref RoundSplit split, DiskCost beside)
+    {
+        if (_plan.MovesCommits)
+        {
+            _round.Sort(static (one, other) => other.SizeInBytes - one.SizeInBytes);
+        }
+
+        foreach (var commit in _round)
+        {
+            // A commit in a segment takes along what the journal holds of its log, and such write-out has its pace.
+            var log = commit.Log;
+            var mayMove = _writeOuts.AllowedBytes >= 0 || log.JournaledBytes <= 2L * commit.SizeInBytes;
+            if (!commit.IsSmall || (mayMove && split.TryMove(commit.SizeInBytes, log.IsCached, beside)))
+            {
+                _writeOuts.NoteSync(log);
+                step.Add(log);
+            }
+            else
+            {
+                _leftToJournal.Add(log);
+            }
+        }
+    }
+
+    private void AddCatchUps(CommitStep step)
+    {
+        while (step.CatchUps.Count == 0 && step.Finishes is null && CatchUpInMs() == 0)
+        {
+            var pieceBytes = WriteOutBytes;
             step.Finishes = _catchUps.Take(
                 NowMs, FilledShare, step.CatchUps, Math.Max(pieceBytes, _writeOuts.AllowedBytes));
             foreach (var log in step.CatchUps)
@@ -221,95 +305,12 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, CommitJournal?
         }
     }
 
-    private void PlanRound(List<LogCommits> forJournal)
-    {
-        (_plan, _hasHadSegmentStep) = (device.Plan, false);
-        var split = new RoundSplit(_plan, options.PlannerScale);
-        foreach (var log in _waiting)
-        {
-            var sizeInBytes = Math.Max(0, log.UncommittedBytes);
-            if (split.Add(sizeInBytes, journal is { Failure: null } && log.MayUseJournal, log.IsCached))
-            {
-                _small.Add((log, sizeInBytes));
-            }
-            else
-            {
-                AddForSegment(log);
-            }
-        }
-
-        if (_plan.RoundSeconds > 0)
-        {
-            _writeOuts.LimitTo(split.SmallBytes);
-        }
-
-        DivideSmall(ref split, forJournal);
-
-        // After a round and not before it, so that an append on a quiet disk is still committed at once.
-        _pauseEndMs = options.FlushBackoffMs > 0 && _waitingBytes > 0 ? NowMs + options.FlushBackoffMs : null;
-        _pace.Begin(_plan, split.RecordBytes, device.Now);
-        _small.Clear();
-        _waiting.Clear();
-        _waitingBytes = 0;
-    }
-
-    private void DivideSmall(ref RoundSplit split, List<LogCommits> forJournal)
-    {
-        if (_plan.WritesOnce)
-        {
-            _small.Sort(static (one, other) => other.SizeInBytes - one.SizeInBytes);
-        }
-
-        var (newLogsCount, window) = (0, device.WindowNumber);
-        foreach (var (log, sizeInBytes) in _small)
-        {
-            (newLogsCount, log.CountedWindow) = (newLogsCount + (log.CountedWindow == window ? 0 : 1), window);
-
-            // A commit in a segment takes along what the journal holds of its log, and such write-out has its pace.
-            var mayMove = _writeOuts.AllowedBytes >= 0 || log.JournaledBytes <= 2L * sizeInBytes;
-            if (mayMove && split.TryMove(sizeInBytes, log.IsCached))
-            {
-                AddForSegment(log);
-            }
-            else
-            {
-                forJournal.Add(log);
-            }
-        }
-
-        device.NoteRound(split, newLogsCount, IsJournalApart);
-    }
-
-    private void AddForSegment(LogCommits log)
-    {
-        _writeOuts.NoteSync(log);
-        _forSegments.Add(log);
-    }
-
-    /// <summary>Puts a round off if its pace says so.</summary>
-    private bool TryPause()
-    {
-        var now = device.Now;
-        if (_pace.PauseLeft(now) == 0)
-        {
-            return false;
-        }
-
-        // The logs have grown since they began to wait.
-        var sizeInBytes = 0L;
-        foreach (var log in _waiting)
-        {
-            sizeInBytes += log.UncommittedBytes;
-        }
-
-        _pauseEndMs = _pace.WaitOf(sizeInBytes, now) is > 0 and var seconds ? 1000 * (now + seconds) : null;
-        return _pauseEndMs is not null;
-    }
-
-    // A pause that only gathers records is a cost of the commits. Any other pause is free for background work.
+    // The time of a backoff is free for background work.
     private void Measure()
     {
-        var isWaiting = HasCommits && !_pace.HasSpareTime && !(options.FlushBackoffMs > 0 && _pauseEndMs is not null);
-        device.Advance(isBusy: !_hasStopped && (isWaiting || _journalStepsCount > 0 || _segmentStep is not null));
+        var isBusy = _journalStepsCount > 0 || _hasSegmentStep || (HasCommits && _pauseEndMs is null);
+        var since = Math.Min(_forRounds.OldestSince, _catchUps.OverdueSinceMs(FilledShare) / 1000);
+        var workSeconds = _forRounds.LeftSeconds + (_journalStepsCount > 0 && !IsJournalApart ? _journalSeconds : 0);
+        device.Advance(isBusy && !_hasStopped, new CommitQueue(since, workSeconds));
     }
 }

@@ -1,3 +1,5 @@
+using FastLog.Storage.Parts;
+
 namespace FastLog.Storage.Flushing;
 
 /// <summary>What a runner of the flusher may take up.</summary>
@@ -8,18 +10,21 @@ internal enum Work
     CatchUps = 2,
 }
 
-/// <summary>The part of a round that one thread does: either the journal's or the segments'.</summary>
+/// <summary>What one thread does at a time: a write and a sync of the journal, or of some segments.</summary>
 internal sealed class CommitStep
 {
     public bool IsJournal { get; set; }
 
     public double BeganMs { get; set; }
 
+    /// <summary>Whether more commits waited than this step could take.</summary>
+    public bool IsFull { get; set; }
+
     /// <summary>The logs whose appends wait for this step.</summary>
-    public List<LogCommits> Commits { get; } = [];
+    public List<IScheduledLog> Commits { get; } = [];
 
     /// <summary>The logs whose segments take over from the journal.</summary>
-    public List<LogCommits> CatchUps { get; } = [];
+    public List<IScheduledLog> CatchUps { get; } = [];
 
     /// <summary>The catch-up whose last logs these are; null for none.</summary>
     public CatchUp? Finishes { get; set; }
@@ -30,6 +35,6 @@ internal sealed class CommitStep
     {
         Commits.Clear();
         CatchUps.Clear();
-        (IsJournal, Finishes) = (false, null);
+        (IsJournal, IsFull, Finishes) = (false, false, null);
     }
 }

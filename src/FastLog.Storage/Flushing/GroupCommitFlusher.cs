@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using FastLog.Platform;
 using FastLog.Records;
 using FastLog.Storage.Flushing;
+using FastLog.Storage.Parts;
 
 namespace FastLog.Storage;
 
@@ -141,7 +142,7 @@ internal sealed class GroupCommitFlusher
 
     /// <summary>Returns when the segments of logs are synced, or the flusher stops.</summary>
     /// <exception cref="DiskException">A sync failed on the caller's thread.</exception>
-    public void CatchUpNow(LogCommits[] logs)
+    public void CatchUpNow(IScheduledLog[] logs)
     {
         if (HasThreads)
         {
@@ -152,7 +153,7 @@ internal sealed class GroupCommitFlusher
         else
         {
             var catchUp = new CatchUp(logs, onDone: () => { });
-            for (List<LogCommits> step = []; !catchUp.IsTaken; step.Clear())
+            for (List<IScheduledLog> step = []; !catchUp.IsTaken; step.Clear())
             {
                 catchUp.Take(logs.Length, step);
                 WriteSegments([], step);
@@ -313,7 +314,7 @@ internal sealed class GroupCommitFlusher
                 return 0;
             }
 
-            if (_isStopping || !_schedule.TryBegin(step, asked ?? AllowedWork, isPaced: asked is null))
+            if (_isStopping || !_schedule.TryBegin(step, asked ?? AllowedWork))
             {
                 runner.IsAwake = asked is null ? _schedule.IsPausing : runner.IsAwake;
                 return _isStopping ? Timeout.Infinite : _schedule.PauseMs();
@@ -345,7 +346,7 @@ internal sealed class GroupCommitFlusher
         return 0;
     }
 
-    private CommitTally WriteSegments(List<LogCommits> commits, List<LogCommits> catchUps)
+    private CommitTally WriteSegments(List<IScheduledLog> commits, List<IScheduledLog> catchUps)
     {
         using var answer = FollowUp.Offer();
         lock (_segmentLock)

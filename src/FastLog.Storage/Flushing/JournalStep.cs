@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using FastLog.Records;
+using FastLog.Storage.Parts;
 
 namespace FastLog.Storage.Flushing;
 
@@ -12,11 +13,11 @@ internal sealed class JournalStep(ILogHome home, CommitJournal? journal)
     private readonly List<PendingFlush> _flushes = [];
 
     /// <summary>The logs that the last step has left to a sync of their segments.</summary>
-    public HashSet<LogCommits> Declined { get; } = [];
+    public HashSet<IScheduledLog> Declined { get; } = [];
 
     /// <param name="logs">Each is listed once, and no other step commits it meanwhile.</param>
     /// <exception cref="DiskException">A sync failed; the directory must go offline.</exception>
-    public CommitTally Commit(List<LogCommits> logs)
+    public CommitTally Commit(List<IScheduledLog> logs)
     {
         Declined.Clear();
         try
@@ -25,7 +26,7 @@ internal sealed class JournalStep(ILogHome home, CommitJournal? journal)
             var logBytesMax = Math.Min(CommitJournal.DataBytesMax, journal!.HalfBytes / logs.Count);
             foreach (var log in logs)
             {
-                Begin(log, logBytesMax);
+                Begin((LogCommits)log, logBytesMax);
             }
 
             return _flushes.Count > 0 ? Complete(journal.TryCommit(CollectionsMarshal.AsSpan(_flushes))) : default;

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using FastLog.Storage.Parts;
 
 namespace FastLog.Storage.Flushing;
 
@@ -17,14 +18,14 @@ internal sealed class SegmentStep(ILogHome home, DiskBatch batch)
     /// <param name="commits">Logs whose appends wait. No other step commits them meanwhile.</param>
     /// <param name="catchUps">Logs whose segments are to take over from the journal, which goes on for them.</param>
     /// <exception cref="DiskException">A write or a sync failed; the directory must go offline.</exception>
-    public CommitTally Run(List<LogCommits> commits, List<LogCommits> catchUps)
+    public CommitTally Run(List<IScheduledLog> commits, List<IScheduledLog> catchUps)
     {
         CommitTally tally = default;
         try
         {
             foreach (var log in commits)
             {
-                if (log.TryBeginFlush(home, out var flush))
+                if (((LogCommits)log).TryBeginFlush(home, out var flush))
                 {
                     Add(flush, isCommit: true, ref tally);
                 }
@@ -33,7 +34,7 @@ internal sealed class SegmentStep(ILogHome home, DiskBatch batch)
             foreach (var log in catchUps)
             {
                 // A log that this step commits needs no catch-up, and its file must not be in a batch twice.
-                if (!Has(log) && log.TryBeginCatchUp(home, out var flush))
+                if (!Has(log) && ((LogCommits)log).TryBeginCatchUp(home, out var flush))
                 {
                     Add(flush, isCommit: false, ref tally);
                 }
@@ -48,7 +49,7 @@ internal sealed class SegmentStep(ILogHome home, DiskBatch batch)
         }
     }
 
-    private bool Has(LogCommits log)
+    private bool Has(IScheduledLog log)
     {
         foreach (ref readonly var part in CollectionsMarshal.AsSpan(_parts))
         {

@@ -1,3 +1,5 @@
+using FastLog.Storage.Parts;
+
 namespace FastLog.Storage.Flushing;
 
 /// <summary>
@@ -13,9 +15,8 @@ internal sealed class WriteOutQueue
     private const int RoundsPerStepMax = 3;
     private const int StepLogsMax = 32;
 
-    private readonly Queue<LogCommits> _due = [];
-    private readonly HashSet<LogCommits> _queued = [];
-    private long _lastRoundBytes;
+    private readonly Queue<IScheduledLog> _due = [];
+    private readonly HashSet<IScheduledLog> _queued = [];
 
     /// <summary>What may be written out now. It is negative while write-out is ahead.</summary>
     public long AllowedBytes { get; private set; }
@@ -23,10 +24,13 @@ internal sealed class WriteOutQueue
     public bool HasStep => _due.Count > 0 && AllowedBytes >= 0;
 
     /// <summary>The journal has taken bytes of some logs.</summary>
-    public void NoteJournaled(List<LogCommits> logs, long sizeInBytes, int pieceBytes)
+    /// <param name="logs">The logs.</param>
+    /// <param name="sizeInBytes">Their bytes together.</param>
+    /// <param name="pieceBytes">A log with so many bytes in the journal is due.</param>
+    /// <param name="isCatchUpDue">Whether catch-ups wait for the allowance, which must then not lapse.</param>
+    public void NoteJournaled(List<IScheduledLog> logs, long sizeInBytes, int pieceBytes, bool isCatchUpDue = false)
     {
-        _lastRoundBytes = sizeInBytes;
-        var keptBytesMax = _due.Count > 0 ? RoundsPerStepMax * (pieceBytes + sizeInBytes) : pieceBytes;
+        var keptBytesMax = _due.Count > 0 || isCatchUpDue ? RoundsPerStepMax * (pieceBytes + sizeInBytes) : pieceBytes;
         var aheadBytesMax = 2 * (pieceBytes + sizeInBytes);
         AllowedBytes = Math.Clamp(AllowedBytes, -aheadBytesMax, keptBytesMax) + (long)(AllowancePerByte * sizeInBytes);
         foreach (var log in logs)
@@ -38,18 +42,11 @@ internal sealed class WriteOutQueue
         }
     }
 
-    /// <summary>
-    /// A round begins that waits for its write-out, so it must not make up for many earlier rounds. What the last one
-    /// has allowed stays, or rounds of uneven size would never write out all that they journal.
-    /// </summary>
-    public void LimitTo(long roundBytes) =>
-        AllowedBytes = Math.Min(AllowedBytes, (long)(AllowancePerByte * Math.Max(roundBytes, _lastRoundBytes)));
-
     /// <summary>A log's segment is about to be synced, for whatever reason.</summary>
-    public void NoteSync(LogCommits log) => AllowedBytes -= log.JournaledBytes;
+    public void NoteSync(IScheduledLog log) => AllowedBytes -= log.JournaledBytes;
 
     /// <summary>Adds the logs for one step to a list. One that a commit has synced since is left out.</summary>
-    public void Take(int pieceBytes, List<LogCommits> step)
+    public void Take(int pieceBytes, List<IScheduledLog> step)
     {
         while (HasStep && step.Count < StepLogsMax)
         {

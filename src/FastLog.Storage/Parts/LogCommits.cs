@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
+using FastLog.Storage.Parts;
 
 namespace FastLog.Storage;
 
 /// <summary>One log as the flusher sees it: what is still to be committed, and who hears when it is.</summary>
-internal sealed class LogCommits(SegmentSet set)
+internal sealed class LogCommits(SegmentSet set) : IScheduledLog
 {
     private ILogHome? _queuedAt;
     private ILogEvents? _listener;
@@ -39,7 +40,12 @@ internal sealed class LogCommits(SegmentSet set)
     /// <summary>The sequence of the log's newest entry in the commit journal; the journal's own, under its lock.</summary>
     public long JournaledSequence { get; set; }
 
-    /// <summary>What the newest segment has to commit. It takes no lock, so it may be wrong.</summary>
+    public bool IsMetadata => set.Partition.IsMetadata;
+
+    public long LogEndOffset => set.LogEndOffset;
+
+    public long RecoveryPoint => set.RecoveryPoint;
+
     public int UncommittedBytes
     {
         get
@@ -49,13 +55,8 @@ internal sealed class LogCommits(SegmentSet set)
         }
     }
 
-    /// <summary>Whether the newest records go through the page cache. It takes no lock either.</summary>
     public bool IsCached => !set.Segments[^1].Appender.IsDirect;
 
-    /// <summary>The device's window in which the log last had a small commit; the flusher's own.</summary>
-    public long CountedWindow { get; set; }
-
-    /// <summary>What only the journal vouches for. It takes no lock, and is too high for a while after a cut.</summary>
     public long JournaledBytes => Volatile.Read(ref _journaledBytes);
 
     /// <summary>Guesses <see cref="PendingFlush.FitsJournal"/> without the lock.</summary>

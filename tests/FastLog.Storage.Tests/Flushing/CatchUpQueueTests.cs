@@ -1,4 +1,5 @@
 using FastLog.Storage.Flushing;
+using FastLog.Storage.Parts;
 
 namespace FastLog.Storage.Tests.Flushing;
 
@@ -65,7 +66,7 @@ public sealed class CatchUpQueueTests
 
     private (int LogsCount, CatchUp? Finished) Take(double nowMs, double filledShare)
     {
-        List<LogCommits> logs = [];
+        List<IScheduledLog> logs = [];
         var finished = _queue.Take(nowMs, filledShare, logs);
         return (logs.Count, finished);
     }

@@ -1,4 +1,5 @@
 using FastLog.Storage.Flushing;
+using FastLog.Storage.Parts;
 
 namespace FastLog.Storage.Tests.Flushing;
 
@@ -45,32 +46,6 @@ public sealed class WriteOutQueueTests
     }
 
     [Fact]
-    public void A_round_that_waits_for_write_out_does_not_make_up_for_earlier_rounds()
-    {
-        for (var round = 0; round < 2 * RoundsPerPiece; round++)
-        {
-            Commit();
-        }
-
-        var roundBytes = LogsCount * Batch.Length;
-        Assert.True(_queue.AllowedBytes > 4 * roundBytes);
-
-        _queue.LimitTo(roundBytes);
-
-        Assert.InRange(Take().Sum(log => log.JournaledBytes), roundBytes, 2 * roundBytes);
-    }
-
-    [Fact]
-    public void A_small_round_may_write_out_what_the_large_round_before_it_has_journaled()
-    {
-        Commit();
-
-        _queue.LimitTo(Batch.Length);
-
-        Assert.True(_queue.AllowedBytes >= LogsCount * Batch.Length);
-    }
-
-    [Fact]
     public void Write_out_rests_for_a_round_after_other_syncs_have_written_more_than_that()
     {
         for (var round = 0; round < 2 * RoundsPerPiece; round++)
@@ -94,9 +69,9 @@ public sealed class WriteOutQueueTests
         _queue.NoteJournaled([.. _stand.Logs.Select(log => log.Commits)], LogsCount * Batch.Length, PieceBytes);
     }
 
-    private List<LogCommits> Take()
+    private List<IScheduledLog> Take()
     {
-        List<LogCommits> step = [];
+        List<IScheduledLog> step = [];
         _queue.Take(PieceBytes, step);
         return step;
     }

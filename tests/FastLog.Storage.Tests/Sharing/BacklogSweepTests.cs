@@ -6,7 +6,7 @@ namespace FastLog.Storage.Tests.Sharing;
 public sealed class BacklogSweepTests
 {
     private const double FittingShare = 0.85;
-    private const double LongestRoundSeconds = 0.04;
+    private const double LongestWaitSeconds = 0.04;
     private const int LogsCount = 48;
 
     private static readonly Func<ModelVolume>[] Shapes =
@@ -19,13 +19,23 @@ public sealed class BacklogSweepTests
         () => new(200, 40_000, latencyMs: 0.2) { BurstSeconds = 0 },
     ];
 
+    public enum Layout
+    {
+        Plain,
+        SkewedLogs,
+        TwoBacklogs,
+        JournalVolume,
+    }
+
     [Theory]
-    [InlineData(nameof(BacklogKind.Replicas))]
-    [InlineData(nameof(BacklogKind.Uploads))]
-    [InlineData(nameof(BacklogKind.Compaction))]
-    [InlineData(nameof(BacklogKind.Followers))]
-    [InlineData(nameof(BacklogKind.Consumers))]
-    public void A_backlog_shrinks_wherever_it_fits_beside_one_copy_of_the_load(string kindName)
+    [Trait("Speed", "Slow")]
+    [InlineData(nameof(BacklogKind.Replicas), Layout.Plain)]
+    [InlineData(nameof(BacklogKind.Uploads), Layout.Plain)]
+    [InlineData(nameof(BacklogKind.Consumers), Layout.Plain)]
+    [InlineData(nameof(BacklogKind.Followers), Layout.SkewedLogs)]
+    [InlineData(nameof(BacklogKind.Compaction), Layout.TwoBacklogs)]
+    [InlineData(nameof(BacklogKind.Consumers), Layout.JournalVolume)]
+    public void A_backlog_shrinks_wherever_it_fits_beside_one_copy_of_the_load(string kindName, Layout layout)
     {
         var kind = Enum.Parse<BacklogKind>(kindName);
         var (failures, triedCount) = (new List<string>(), 0);
@@ -39,7 +49,10 @@ public sealed class BacklogSweepTests
         {
             var volume = shape();
             var offered = share * volume.BytesPerSecond;
-            var inflow = SpareBytes(volume, offered, batchBytes);
+
+            // No tiny commit waits for a late consumer, so such a backlog has to fit beside the commits as they come.
+            var mayWait = kind != BacklogKind.Consumers || layout == Layout.JournalVolume;
+            var inflow = SpareBytes(volume, offered, batchBytes, mayWait ? LongestWaitSeconds : 0);
             if (inflow <= 0)
             {
                 continue;
@@ -52,15 +65,19 @@ public sealed class BacklogSweepTests
                 BatchBytes = batchBytes,
                 OfferedMegabytes = offered / 1e6,
                 InFlightBytes = (int)(offered / 5),
-                Kind = kind,
-                BacklogBytes = 100 * volume.BytesPerSecond,
-                InflowMegabytes = inflow / 1e6,
+                IsSkewed = layout == Layout.SkewedLogs,
+                JournalVolume = layout == Layout.JournalVolume ? shape() : null,
             };
+            BacklogKind[] kinds = layout == Layout.TwoBacklogs ? [kind, BacklogKind.Replicas] : [kind];
+            var backlogs = Array.ConvertAll(
+                kinds, one => directory.AddBacklog(one, inflow / 1e6 / kinds.Length, 100 * volume.BytesPerSecond));
             directory.Configure(hasKeys ? new(volume.BytesPerSecond, volume.RequestsPerSecond) : default);
             directory.Run(seconds: 20);
+            var sizes = Array.ConvertAll(backlogs, backlog => backlog.SizeInBytes);
 
             var outcome = directory.Run(seconds: 15);
-            if (outcome.GrowthMegabytes >= 0 || outcome.Megabytes < 0.98 * offered / 1e6)
+            if (backlogs.Where((backlog, i) => backlog.SizeInBytes >= sizes[i]).Any()
+                || outcome.Megabytes < 0.98 * offered / 1e6)
             {
                 failures.Add($"{volume}, {share} of it in batches of {batchBytes}, keys: {hasKeys}: {outcome}");
             }
@@ -106,7 +123,7 @@ public sealed class BacklogSweepTests
         directory.Run(seconds: 15);
         var alone = directory.Run(seconds: 15).Megabytes;
 
-        (directory.BacklogBytes, directory.InflowMegabytes) = (1e10, alone);
+        directory.AddBacklog(BacklogKind.Consumers, alone);
         directory.Run(seconds: 15);
 
         Assert.InRange(directory.Run(seconds: 15).Megabytes, 0.9 * alone, alone);
@@ -118,12 +135,12 @@ public sealed class BacklogSweepTests
     [InlineData(nameof(BacklogKind.Compaction))]
     public void Work_that_protects_data_or_space_takes_the_rate_that_it_needs_and_gives_it_back(string kindName)
     {
-        var directory = Usual(Enum.Parse<BacklogKind>(kindName), offered: 80);
-        directory.InflowMegabytes = 60;
+        var directory = Usual(offered: 80);
+        var backlog = directory.AddBacklog(Enum.Parse<BacklogKind>(kindName), inflowMegabytes: 60);
         directory.Run(seconds: 30);
 
         var pressed = directory.Run(seconds: 30);
-        (directory.BacklogBytes, directory.InflowMegabytes) = (0, 0);
+        (backlog.SizeInBytes, backlog.InflowMegabytes) = (0, 0);
         directory.Run(seconds: 25);
 
         Assert.InRange(pressed.GrowthMegabytes, -20, -1);
@@ -134,8 +151,8 @@ public sealed class BacklogSweepTests
     [Fact]
     public void A_throttled_class_whose_backlog_grows_takes_nothing_from_producers()
     {
-        var directory = Usual(BacklogKind.Uploads, offered: 45);
-        directory.ReadMegabytesMax = 5;
+        var directory = Usual(offered: 45);
+        directory.AddBacklog(BacklogKind.Uploads, inflowMegabytes: 45).ReadMegabytesMax = 5;
 
         var outcome = directory.Run(seconds: 60);
 
@@ -145,15 +162,13 @@ public sealed class BacklogSweepTests
     [Theory]
     [InlineData(30)]
     [InlineData(100)]
-    public void The_key_bounds_the_length_of_a_round(int latencyMsMax)
+    public void The_key_bounds_the_latency_that_a_late_consumer_costs(int latencyMsMax)
     {
-        var directory = Usual(BacklogKind.Replicas, offered: 50);
-        directory.InflowMegabytes = 100;
+        var directory = Usual(BacklogKind.Consumers, offered: 50);
         directory.Device.BoundLatency(latencyMsMax);
+        directory.Run(seconds: 10);
 
-        directory.Run(seconds: 5);
-
-        Assert.Equal(0.4 * latencyMsMax, 1000 * directory.Device.Plan.RoundSeconds, tolerance: 0.01);
+        Assert.InRange(directory.Run(seconds: 10).LatencyMs, 0.3 * latencyMsMax, latencyMsMax);
     }
 
     [Theory]
@@ -196,38 +211,39 @@ public sealed class BacklogSweepTests
             LogsCount = 1,
             BatchBytes = 1_000_000,
             OfferedMegabytes = 2,
-            BacklogBytes = 1e10,
-            ReadMegabytesMax = 4,
         };
+        var reader = directory.AddBacklog(BacklogKind.Consumers, inflowMegabytes: 0);
+        reader.ReadMegabytesMax = 4;
         directory.Configure(new(20e6, 3_000));
         directory.Run(seconds: 25);
-        directory.ReadMegabytesMax = double.PositiveInfinity;
+        reader.ReadMegabytesMax = double.PositiveInfinity;
 
         Assert.InRange(directory.Run(seconds: 10).ReadMegabytes, 16, 18.5);
         Assert.InRange(directory.Device.Limit.Bytes, 19e6, 22e6);
     }
 
-    /// <summary>What is left of the fitting share beside one copy of a load, in the longest rounds.</summary>
-    private static double SpareBytes(ModelVolume volume, double offered, int batchBytes)
+    /// <summary>What is left of the fitting share beside a load whose commits grow for some time.</summary>
+    private static double SpareBytes(ModelVolume volume, double offered, int batchBytes, double waitSeconds)
     {
-        var commitBytes = Math.Max(batchBytes, offered * LongestRoundSeconds / LogsCount);
+        var commitBytes = Math.Max(batchBytes, offered * waitSeconds / LogsCount);
         var commitsCount = offered / commitBytes;
-        var requests = commitsCount * Math.Ceiling(commitBytes / ModelDirectory.LargeRequestBytes);
+        var requests = commitsCount * Math.Ceiling(commitBytes / ModelVolume.RequestBytesMax);
         return Math.Min(
             (FittingShare * volume.BytesPerSecond) - offered - (commitsCount * IFile.BlockBytes),
-            ((FittingShare * volume.RequestsPerSecond) - requests) * ModelDirectory.LargeRequestBytes / 2);
+            ((FittingShare * volume.RequestsPerSecond) - requests) * ModelVolume.RequestBytesMax / 2);
     }
 
     /// <summary>A default cloud volume with its keys, and a class that has to read all that is written.</summary>
     private static ModelDirectory Usual(BacklogKind kind, int offered)
     {
-        var directory = new ModelDirectory(new(125, 3_000), TestSeed.Value)
-        {
-            Kind = kind,
-            OfferedMegabytes = offered,
-            BacklogBytes = 1e10,
-            InflowMegabytes = offered,
-        };
+        var directory = Usual(offered);
+        directory.AddBacklog(kind, inflowMegabytes: offered);
+        return directory;
+    }
+
+    private static ModelDirectory Usual(int offered)
+    {
+        var directory = new ModelDirectory(new(125, 3_000), TestSeed.Value) { OfferedMegabytes = offered };
         directory.Configure(new(125e6, 3_000));
         return directory;
     }

@@ -1,5 +1,4 @@
 using FastLog.Platform.Sharing;
-using FastLog.Storage.Flushing;
 
 namespace FastLog.Storage.Tests.Sharing;
 
@@ -47,24 +46,22 @@ public sealed class DiskTurnTests
             _device.Advance(isBusy: true);
         });
 
-        Assert.InRange(_device.WindowNumber, 100, long.MaxValue);
+        Assert.InRange(_device.CommitLoad.BusyShare, 0.9, 1);
         Assert.Equal(0, allocated);
     }
 
     [Fact]
-    public void Writing_once_that_loses_bytes_is_noticed_although_every_other_window_is_calm()
+    public void Writing_once_that_loses_bytes_is_noticed_although_each_round_is_short()
     {
         var round = RoundThatWritesOnce();
-        _device.NoteStep(_device.Now, isJournal: true);
-        _device.NoteStep(_device.Now, isJournal: true);
 
-        for (var window = 0; window < 6; window++)
+        for (var step = 0; step < 300; step++)
         {
             var began = _device.Now;
-            _clock.Advance(TimeSpan.FromSeconds(0.25));
-            _device.NoteRound(round, newLogsCount: 100, isJournalApart: false);
-            _device.CountPlanned(15_000_000);
-            _device.NoteStep(began, isJournal: true, keepsUp: window % 2 == 1);
+            _clock.Advance(4);
+            _device.NoteRound(round);
+            _device.CountPlanned(240_000);
+            _device.NoteStep(began, isJournal: false, isFull: true);
             _device.Advance(isBusy: true);
         }
 
@@ -72,18 +69,21 @@ public sealed class DiskTurnTests
     }
 
     [Theory]
-    [InlineData(false, 0)]
-    [InlineData(true, 100e6)]
-    public void A_measured_limit_expires_unless_a_backlog_is_urgent(bool isUrgent, double bytes)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_old_limit_is_probed_unless_a_backlog_waits(bool isWaiting)
     {
         var meter = new LimitMeter(PlannerScale.Real);
-        meter.Assume(_device.Limit, configured: default);
-        var window = new DiskWindow { Seconds = 601, HasUrgentBacklog = isUrgent };
+        meter.Assume(_device.Limit, configured: _device.Limit);
+        var window = new DiskWindow { Seconds = 201, HasWaitingBacklog = isWaiting };
         window.Add(RoundThatWritesOnce());
 
-        meter.Observe(window, isSaturated: false);
+        for (var i = 0; i < 3; i++)
+        {
+            meter.Observe(window, isSaturated: false);
+        }
 
-        Assert.Equal(bytes, meter.Current.Bytes);
+        Assert.Equal(isWaiting, meter.ProbeRequests is null);
     }
 
     [Fact]
@@ -102,14 +102,14 @@ public sealed class DiskTurnTests
     }
 
     [Fact]
-    public void A_dip_of_the_rate_does_not_bring_back_requests_that_have_cost_bytes()
+    public void A_dip_of_the_rate_does_not_at_once_bring_back_requests_that_have_cost_bytes()
     {
         var meter = new LimitMeter(PlannerScale.Real);
         meter.Assume(_device.Limit, configured: default);
         var journaled = new RoundSplit(
             DiskPlan.Of(_device.Limit, new() { BackgroundBytes = 100e6 }, [], DiskSettings.Default, default),
             PlannerScale.Real);
-        journaled.Add(16_000, mayUseJournal: true, isCached: false);
+        journaled.AddJournaled(16_000);
         Assert.False(journaled.TryMove(16_000, isCached: false));
 
         Saturate(journaled, megabytes: 100, windowsCount: 3);
@@ -122,30 +122,13 @@ public sealed class DiskTurnTests
 
         void Saturate(RoundSplit round, int megabytes, int windowsCount)
         {
-            var window = new DiskWindow { Seconds = 1, MovedBytes = megabytes * 1_000_000 };
+            var window = new DiskWindow { Seconds = 0.2, MovedBytes = megabytes * 200_000 };
             window.Add(round);
             for (var i = 0; i < windowsCount; i++)
             {
                 meter.Observe(window, isSaturated: true);
             }
         }
-    }
-
-    [Fact]
-    public async Task No_piece_waits_for_a_flusher_that_has_stopped_within_a_step()
-    {
-        var schedule = new CommitSchedule(LogStand.Options, journal: null, _device);
-        _device.CountBackground(100_000_000);
-        _clock.Advance(TimeSpan.FromSeconds(0.2));
-        schedule.Add(new CatchUp([], onDone: () => { }));
-        Assert.True(schedule.TryBegin(new CommitStep(), Work.CatchUps));
-        (await Ask(BacklogKind.Scrubbing)).Dispose();
-        var second = Ask(BacklogKind.Scrubbing);
-        Assert.False(second.IsCompleted);
-
-        schedule.Stop();
-
-        Assert.True(second.IsCompleted);
     }
 
     [Fact]
@@ -156,22 +139,25 @@ public sealed class DiskTurnTests
         Assert.Equal([true, true, true, true, false], turns.Select(turn => turn.IsCompleted));
     }
 
-    [Theory]
-    [InlineData(nameof(BacklogKind.Consumers), false)]
-    [InlineData(nameof(BacklogKind.Replicas), true)]
-    public async Task On_a_full_disk_only_protective_work_gets_a_second_piece_within_a_commit(string name, bool does)
+    [Fact]
+    public async Task While_commits_queue_on_a_full_disk_a_class_rests_after_each_piece()
     {
-        var kind = Enum.Parse<BacklogKind>(name);
         _device.CountBackground(100_000_000);
-        _clock.Advance(TimeSpan.FromSeconds(0.2));
-        _device.Advance(isBusy: true);
-        (await Ask(kind)).Dispose();
+        _clock.Advance(200);
+        _device.Advance(isBusy: true, new(OldestSince: 0, WorkSeconds: 0));
+        (await Ask(BacklogKind.Consumers)).Dispose();
 
-        var second = Ask(kind);
-        Assert.Equal(does, second.IsCompleted);
+        var second = Ask(BacklogKind.Consumers);
+        Assert.False(second.IsCompleted);
 
-        _device.Advance(isBusy: false);
-        Assert.True(second.IsCompleted);
+        _clock.Advance(51);
+        _device.Advance();
+        (await second.WaitAsync(Patience)).Dispose();
+        var third = Ask(BacklogKind.Consumers);
+        Assert.False(third.IsCompleted);
+
+        _device.Advance(isBusy: true, new(OldestSince: _device.Now, WorkSeconds: 0));
+        Assert.True(third.IsCompleted);
     }
 
     [Theory]
@@ -185,7 +171,6 @@ public sealed class DiskTurnTests
         {
             SmallBytes = megabytes * 1e6,
             SmallCommits = megabytes * 60,
-            SmallLogsCount = 96,
             BackgroundBytes = 40e6,
         };
         Backlog late = new(BacklogKind.Consumers) { SizeInBytes = (long)backlogBytes, BusyShare = 1 };
@@ -200,7 +185,7 @@ public sealed class DiskTurnTests
     [Fact]
     public void A_disk_without_commits_takes_large_pieces()
     {
-        Assert.Equal(400_000, PieceBytes);
+        Assert.Equal(200_000, PieceBytes);
 
         _clock.Advance(TimeSpan.FromSeconds(1));
 
@@ -222,12 +207,13 @@ public sealed class DiskTurnTests
     [Fact]
     public void A_class_whose_backlog_grows_gets_more_than_one_that_drains()
     {
-        Backlog growing = new(BacklogKind.Uploads) { BusyShare = 1, Urgency = 1 };
+        Backlog growing = new(BacklogKind.Uploads) { BusyShare = 1, Urgency = 1.5 };
         Backlog draining = new(BacklogKind.Consumers) { BusyShare = 1 };
 
         var plan = DiskPlan.Of(new(300e6, 9_000), default, [growing, draining], DiskSettings.Default, default);
 
-        Assert.Equal((1_200_000, 600_000), (plan.InFlightBytesOf(growing, true), plan.InFlightBytesOf(draining, true)));
+        Assert.Equal(2_400_000, plan.Turns.InFlightBytesOf(growing, hasCommits: true));
+        Assert.Equal(300_000, plan.Turns.InFlightBytesOf(draining, hasCommits: true));
     }
 
     [Fact]
@@ -292,7 +278,7 @@ public sealed class DiskTurnTests
         var trend = new BacklogTrend(kind);
         for (var second = 1; second <= 120; second++)
         {
-            trend.Note(1_000_000 * megabytesAt(second), busySeconds: second, diskBytesPerSecond: 100e6, now: second);
+            trend.Note(1_000_000 * megabytesAt(second), second, diskBytesPerSecond: 100e6, second, isHarmNear: true);
         }
 
         return trend.Current;
@@ -305,7 +291,7 @@ public sealed class DiskTurnTests
         var round = new RoundSplit(plan, PlannerScale.Real);
         for (var i = 0; i < 100; i++)
         {
-            round.Add(16_000, mayUseJournal: true, isCached: false);
+            round.AddJournaled(16_000);
         }
 
         Assert.True(round.TryMove(16_000, isCached: false));

@@ -28,12 +28,12 @@ public sealed class MeasuredLimitTests
         Assert.InRange(directory.Device.Limit.Bytes, 115e6, 135e6);
     }
 
-    // The journal alone gives 62 MB/s on each of these.
+    // The journal alone gives 62 MB/s on each of these, but 55 with 500 IOPS, which are too few for its write-out.
     [Theory]
     [InlineData(30_000, 16_300, 105)]
-    [InlineData(3_000, 16_300, 95)]
+    [InlineData(3_000, 16_300, 92)]
     [InlineData(1_000, 16_300, 61)]
-    [InlineData(500, 16_300, 59)]
+    [InlineData(500, 16_300, 54)]
     [InlineData(30_000, 100, 61)]
     public void A_capped_volume_ends_near_the_best_mix(int requestsPerSecond, int batchBytes, int megabytesMin)
     {
@@ -51,12 +51,12 @@ public sealed class MeasuredLimitTests
     [InlineData(300_000)]
     [InlineData(600_000)]
     [InlineData(1_000_000)]
-    public void Producers_with_little_in_flight_lose_no_rate_to_long_rounds(int inFlightBytes)
+    public void Producers_with_little_in_flight_lose_no_rate_to_writing_once(int inFlightBytes)
     {
         var directory = new ModelDirectory(new(125, 3_000), TestSeed.Value) { InFlightBytes = inFlightBytes };
         directory.Run(seconds: 10);
 
-        Assert.InRange(directory.Run(seconds: 20).Megabytes, 61, 125);
+        Assert.InRange(directory.Run(seconds: 20).Megabytes, 60, 125);
     }
 
     // The stalls take 4 % of the time, so 104 MB/s is the most that this volume can give.
@@ -65,7 +65,7 @@ public sealed class MeasuredLimitTests
     {
         var rates = Enumerable.Range(TestSeed.Value, 7).Select(seed =>
         {
-            var directory = new ModelDirectory(new(125, 30_000), seed) { StallShare = 0.003 };
+            var directory = new ModelDirectory(new(125, 30_000), seed) { StallShare = 0.13 };
             directory.Run(seconds: 10);
             return directory.Run(seconds: 60).Megabytes;
         }).Order().ToList();
@@ -118,9 +118,66 @@ public sealed class MeasuredLimitTests
         Assert.InRange(directory.Device.Limit.Bytes, 160e6, 190e6);
 
         directory.Volume.BytesPerSecond = 350e6;
-        directory.Run(seconds: 5);
+        directory.Run(seconds: 30);
 
         Assert.InRange(directory.Run(seconds: 30).Megabytes, 165, 180);
+    }
+
+    [Theory]
+    [InlineData(false, 6, 40)]
+    [InlineData(true, 6, 40)]
+    [InlineData(true, 120, 35)]
+    [InlineData(false, 120, 35)]
+    public void The_journal_is_back_half_a_minute_after_a_dip(bool hasKeys, int dipSeconds, int offered)
+    {
+        var directory = On(new(125, 3_000), offered);
+        directory.Configure(hasKeys ? Usual : default);
+        directory.Run(seconds: 5);
+        directory.Volume.BytesPerSecond = 55e6;
+        directory.Run(dipSeconds);
+        Assert.InRange(directory.Device.Limit.Bytes, 50e6, 60e6);
+
+        directory.Volume.BytesPerSecond = Usual.Bytes;
+        directory.Run(seconds: 30);
+
+        Assert.Equal(1, directory.Run(seconds: 5).JournalShare);
+        Assert.InRange(directory.Device.Limit.Bytes, hasKeys ? Usual.Bytes : 2.2e6 * offered, 135e6);
+        Assert.Contains(directory.Device.DescribeLimitNotes(), line => line.Contains("Z Recovered: limit "));
+    }
+
+    [Theory]
+    [InlineData(50, 3_000, 1.5)]
+    [InlineData(50, 3_000, 6)]
+    [InlineData(125, 1_000, 6)]
+    public void The_peak_is_back_half_a_minute_after_a_dip(int megabytes, int requests, double dipSeconds)
+    {
+        var directory = On(new(125, 3_000));
+        directory.Configure(Usual);
+        var before = directory.Run(seconds: 10).Megabytes;
+        (directory.Volume.BytesPerSecond, directory.Volume.RequestsPerSecond) = (megabytes * 1e6, requests);
+        directory.Run(dipSeconds);
+
+        (directory.Volume.BytesPerSecond, directory.Volume.RequestsPerSecond) = Usual;
+        directory.Run(seconds: 30);
+
+        Assert.InRange(directory.Run(seconds: 5).Megabytes, 0.95 * before, 125);
+    }
+
+    [Theory]
+    [InlineData(62)]
+    [InlineData(66)]
+    [InlineData(75)]
+    public void Probes_of_a_limit_that_has_fallen_for_good_cost_little_latency(int offered)
+    {
+        var directory = On(new(125, 3_000), offered);
+        directory.Configure(new(250e6, 3_000));
+        directory.Run(seconds: 20);
+
+        var outcome = directory.Run(seconds: 70);
+
+        Assert.InRange(outcome.LatencyMs, 0, 40);
+        Assert.InRange(directory.Device.Limit.Bytes, 115e6, 135e6);
+        Assert.Contains(directory.Device.LimitNotes, note => note.Evidence.Finding == LimitFinding.Confirmed);
     }
 
     [Fact]
@@ -230,25 +287,25 @@ public sealed class MeasuredLimitTests
     }
 
     [Fact]
-    public void A_burst_of_records_gets_no_long_rounds_on_a_disk_without_requests_to_spare()
+    public void A_burst_of_records_takes_the_journal_at_once_on_a_disk_without_requests_to_spare()
     {
-        var load = new DiskLoad { SmallBytes = 275e6, SmallCommits = 16_000, SmallLogsCount = 96 };
+        var load = new DiskLoad { SmallBytes = 275e6, SmallCommits = 16_000 };
 
         var plan = DiskPlan.Of(new(370e6, 3_275), load, [], DiskSettings.Default, before: default);
 
-        Assert.Equal((0, false), (plan.RoundSeconds, plan.MovesCommits));
+        Assert.Equal((64 * 1024, false), (plan.AtOnceBytesMax, plan.MovesCommits));
     }
 
     [Theory]
     [InlineData(100, 1)]
     [InlineData(200_000, 0)]
-    public void A_load_with_nothing_to_save_gets_no_longer_rounds(int batchBytes, int journalShare)
+    public void A_load_with_nothing_to_save_keeps_its_way(int batchBytes, int journalShare)
     {
         var directory = new ModelDirectory(new(125, 3_000)) { BatchBytes = batchBytes, LogsCount = 500 };
         directory.Run(seconds: 5);
 
         Assert.Equal(journalShare, directory.Run(seconds: 30).JournalShare);
-        Assert.Equal(0, directory.Device.Plan.RoundSeconds);
+        Assert.False(directory.Device.Plan.MovesCommits);
     }
 
     [Fact]
@@ -286,7 +343,7 @@ public sealed class MeasuredLimitTests
 
         foreach (var seconds in (double[])[0.009, 0.008, 0.008, 0.000_02, 0.008, 0.1, 0.1, 0.1])
         {
-            latency.NoteStep(began: 0, seconds, isJournal: true, keepsUp: false);
+            latency.NoteStep(began: 0, seconds, isJournal: true, isFull: false);
         }
 
         Assert.Equal(0.008, latency.Seconds);

@@ -6,6 +6,8 @@ namespace FastLog.Storage.Tests.Sharing;
 /// </summary>
 internal sealed class ModelVolume(double megabytesPerSecond, double requestsPerSecond, double latencyMs = 0.7)
 {
+    public const double RequestBytesMax = 256 * 1024;
+
     private double _servedAt;
     private double _bytesPaidAt;
     private double _requestsPaidAt;
@@ -20,8 +22,13 @@ internal sealed class ModelVolume(double megabytesPerSecond, double requestsPerS
     /// <summary>Whether the times for bytes and for requests add up, as on a disk.</summary>
     public bool AddsTimes { get; init; }
 
-    /// <summary>How many times as long a round takes if it syncs any segment.</summary>
+    /// <summary>How many times as long a step takes if it commits in segments.</summary>
     public double SegmentSlowdown { get; set; } = 1;
+
+    public static double RequestsOf(double bytes) => Math.Ceiling(bytes / RequestBytesMax);
+
+    /// <summary>Answers nothing that it is given from now on before that time.</summary>
+    public void StandStillUntil(double time) => _servedAt = Math.Max(_servedAt, time);
 
     /// <summary>Gives the device some requests, and returns when the last of them is answered.</summary>
     public double Submit(double bytes, double requests, double now)

@@ -1,0 +1,87 @@
+namespace FastLog.Platform.Sharing;
+
+/// <summary>What a device has done in three windows in a row. <see cref="Finding"/> is a pure table over that.
+/// </summary>
+internal readonly record struct LimitEvidence
+{
+    /// <summary>Two measurements of one cap differ by less than this share.</summary>
+    public const double Tolerance = 0.07;
+
+    /// <summary>A rate that swings by more than this factor has another cause than a cap, such as new files.</summary>
+    public const double SwingMax = 1.2;
+
+    /// <summary>The rate of a steady load differs by less than this share from one finding to the next.</summary>
+    private const double Noise = 0.02;
+
+    /// <summary>Requests are only estimated, so this share of <c>log.disk.iops</c> counts as all of them.</summary>
+    private const double ConfiguredRequestsShare = 0.83;
+
+    /// <summary>The limit before these windows.</summary>
+    public DiskLimit Limit { get; init; }
+
+    /// <summary>What the settings say; 0 for a key that is not set.</summary>
+    public DiskLimit Configured { get; init; }
+
+    /// <summary>The rates of the window that moved the fewest bytes.</summary>
+    public DiskLimit Least { get; init; }
+
+    public DiskLimit Median { get; init; }
+
+    public DiskLimit Most { get; init; }
+
+    /// <summary>The median bytes of the finding before; null unless commits have queued ever since.</summary>
+    public double? EarlierBytes { get; init; }
+
+    /// <summary>Whether commits queued for the device in all of the windows. In a probe the last one counts.</summary>
+    public bool HasQueued { get; init; }
+
+    /// <summary>Whether background work used the pauses of the commits, so that a swing is only chance.</summary>
+    public bool IsFilled { get; init; }
+
+    /// <inheritdoc cref="DiskWindow.HasWaitingBacklog"/>
+    public bool HasWaitingBacklog { get; init; }
+
+    /// <inheritdoc cref="DiskWindow.WroteOnce"/>
+    public bool WroteOnce { get; init; }
+
+    /// <inheritdoc cref="RoundSplit.LacksRequests"/>
+    public bool LacksRequests { get; init; }
+
+    /// <summary>Whether the limit was last confirmed too long ago.</summary>
+    public bool IsUnverified { get; init; }
+
+    /// <summary>Whether the plan had fewer requests than the limit, so that the journal asked for more bytes.</summary>
+    public bool IsProbe { get; init; }
+
+    /// <summary>The first row that matches decides.</summary>
+    public LimitFinding Finding => this switch
+    {
+        { IsProbe: true, HasQueued: false, WroteOnce: false, ExceedsLimit: true } => LimitFinding.Recovered,
+        { IsProbe: true, HasQueued: false, IsPlanFull: true, HasWaitingBacklog: false } => LimitFinding.Unverified,
+        { IsProbe: true, HasRisen: true, WroteOnce: true } => LimitFinding.Unverified,
+        { IsProbe: true } => LimitFinding.Confirmed,
+        { HasQueued: true, FallsShort: true, WroteOnce: true, Limit.Bytes: > 0 } => LimitFinding.TooManyRequests,
+        { HasQueued: true, FallsShort: true, ShowsCap: true } => LimitFinding.ByteCap,
+        { HasWaitingBacklog: true, IsFilled: true, Limit.Bytes: 0 } => LimitFinding.ByteCap,
+        { IsUnverified: true, WroteOnce: true, HasWaitingBacklog: false, Limit.Bytes: > 0 } => LimitFinding.Unverified,
+        { ExceedsLimit: true } => LimitFinding.MoreBytes,
+        { FallsShort: false, LacksRequests: true } => LimitFinding.SpareRequests,
+        _ => LimitFinding.Nothing,
+    };
+
+    /// <summary>Whether the bytes leave no doubt that the device has requests to spare.</summary>
+    public bool MeetsLimit => Median.Bytes >= (1 - Noise) * Limit.Bytes;
+
+    // A queue lowers the limit, so then all windows must fall short.
+    private bool FallsShort => Limit.Bytes == 0 || (HasQueued ? Most : Median).Bytes < (1 - Tolerance) * Limit.Bytes;
+
+    private bool ExceedsLimit => Limit.Bytes > 0 && Least.Bytes > (1 + Noise) * Limit.Bytes;
+
+    private bool HasRisen => Median.Bytes > (1 + Noise) * EarlierBytes;
+
+    private bool IsPlanFull => WroteOnce || LacksRequests;
+
+    // Large commits that queue at the configured requests say nothing about the bytes.
+    private bool ShowsCap => (IsFilled || Most.Bytes < SwingMax * Least.Bytes)
+        && !(Configured.Requests > 0 && Most.Requests >= ConfiguredRequestsShare * Configured.Requests);
+}

@@ -1,0 +1,29 @@
+namespace FastLog.Platform.Sharing;
+
+/// <summary>What three windows in a row say about the limit of a device. <see cref="LimitMeter"/> acts on it.</summary>
+internal enum LimitFinding
+{
+    /// <summary>The windows agree with the limit, or prove nothing.</summary>
+    Nothing,
+
+    /// <summary>The device has kept up more bytes than the limit.</summary>
+    MoreBytes,
+
+    /// <summary>The device moves all of its bytes while commits lack requests, so it may have more of those.</summary>
+    SpareRequests,
+
+    /// <summary>Commits queue and the bytes fall short, while the plan spends requests to save bytes.</summary>
+    TooManyRequests,
+
+    /// <summary>The device is full at a lower rate than the limit, and requests are not the cause.</summary>
+    ByteCap,
+
+    /// <summary>The limit is unverified, and the device has taken all that the plan has given it so far.</summary>
+    Unverified,
+
+    /// <summary>A probe has got no more bytes from the device.</summary>
+    Confirmed,
+
+    /// <summary>The device carries both copies of the load without a queue, which the limit ruled out.</summary>
+    Recovered,
+}

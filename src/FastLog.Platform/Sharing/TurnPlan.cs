@@ -1,0 +1,91 @@
+namespace FastLog.Platform.Sharing;
+
+/// <summary>
+/// The part of a <see cref="DiskPlan"/> for background work: how large its pieces are, and when they wait for commits.
+/// </summary>
+internal readonly record struct TurnPlan
+{
+    /// <summary>The time that the device needs for a piece, if its latency is short.</summary>
+    public const double PieceSeconds = 0.002;
+
+    /// <summary>The most urgent class gets so many times that piece, and commits may queue so much longer.</summary>
+    private const double UrgentFactor = 32;
+
+    /// <summary>The share of the device that each class keeps while commits queue.</summary>
+    private const double KeptShare = 0.04;
+
+    /// <summary>A commit that has waited for so many rounds shows that the device does not keep up.</summary>
+    private const double QueuedRounds = 2.5;
+
+    /// <summary>The share of the bound on latency for which commits may queue. Their steps take the rest.</summary>
+    private const double QueueShare = 0.35;
+
+    /// <summary>Beside producers that write this share of the device, no consumer catches up from the disk.</summary>
+    private const double HopelessShare = 0.52;
+
+    /// <summary>Up to this share a late consumer is worth the whole bound on latency.</summary>
+    private const double HopefulShare = 0.42;
+
+    /// <summary>A small piece is worth so many of the device's mean requests, or commits would get too few.</summary>
+    private const double PieceRequests = 3;
+    private const int PieceBytesMin = 64 * 1024;
+    private const int PieceBytesMax = 8 * 1024 * 1024;
+
+    private readonly double _bytesPerSecond;
+    private readonly double _sharedBytes;
+    private readonly double _urgentBytes;
+    private readonly double _queueSecondsMin;
+    private readonly double _queueSecondsMax;
+    private readonly double _consumersWorth;
+
+    /// <param name="limit">What the device is known to do.</param>
+    /// <param name="load">What it has lately been asked to do.</param>
+    /// <param name="busyCount">How many classes have had a piece at the device, on average.</param>
+    /// <param name="roundSeconds">The length of a round.</param>
+    /// <param name="latencyMsMax"><c>log.flush.latency.max.ms</c>.</param>
+    public TurnPlan(DiskLimit limit, in DiskLoad load, double busyCount, double roundSeconds, int latencyMsMax)
+    {
+        _bytesPerSecond = Math.Max(1, limit.Bytes);
+        var bytesMin = Math.Clamp(PieceRequests * _bytesPerSecond / limit.Requests, PieceBytesMin, 2 * PieceBytesMin);
+        var pieceBytes = _bytesPerSecond * Math.Max(PieceSeconds, 2 * load.LatencySeconds);
+        PieceBytes = (int)Math.Clamp(pieceBytes, bytesMin, PieceBytesMax);
+        _urgentBytes = Math.Max(PieceBytes, UrgentFactor * PieceSeconds * _bytesPerSecond);
+
+        // Small commits on another device wait behind no piece, so pieces may be large enough to leave no gaps.
+        var allBytes = load.IsJournalApart ? Math.Sqrt(PieceBytes * _urgentBytes) : PieceBytes;
+        _sharedBytes = Math.Max(bytesMin, allBytes / Math.Max(1, busyCount));
+        _queueSecondsMin = QueuedRounds * roundSeconds;
+        _queueSecondsMax = QueueShare * latencyMsMax / 1000;
+
+        // Only small commits get cheaper by waiting.
+        var hope = (HopelessShare - (load.RecordBytes / _bytesPerSecond)) / (HopelessShare - HopefulShare);
+        _consumersWorth = 2 * load.SmallBytes > load.RecordBytes ? Math.Clamp(hope, 0, 1) : 0;
+    }
+
+    /// <summary>The size of a piece behind which a commit waits for about two milliseconds.</summary>
+    public int PieceBytes { get; }
+
+    /// <summary>The bytes that a class may have in flight, which is also the size of its largest piece.</summary>
+    /// <param name="backlog">The backlog of that class.</param>
+    /// <param name="hasCommits">Whether the device makes commits. Otherwise there is nothing to protect.</param>
+    public int InFlightBytesOf(in Backlog backlog, bool hasCommits) => hasCommits
+        ? (int)Math.Min(_sharedBytes * Math.Pow(_urgentBytes / _sharedBytes, ExcessOf(backlog)), PieceBytesMax)
+        : PieceBytesMax;
+
+    /// <summary>Whether a class gets only its small share, because commits queue.</summary>
+    /// <param name="backlog">The backlog of that class.</param>
+    /// <param name="queuedSeconds">The length of the flusher's queue.</param>
+    public bool HoldsBack(in Backlog backlog, double queuedSeconds)
+    {
+        var worth = backlog.IsHarmNear ? 1 : backlog.Kind == BacklogKind.Consumers ? _consumersWorth : 0;
+        var secondsMax = Math.Max(_queueSecondsMin, worth * Math.Min(1, backlog.Urgency) * _queueSecondsMax);
+        return queuedSeconds > secondsMax * Math.Pow(UrgentFactor, ExcessOf(backlog));
+    }
+
+    /// <summary>For how long a class that is held back waits after it has begun a piece.</summary>
+    // A longer wait would pass for a disk that hangs.
+    public double RestSecondsAfter(int pieceBytes) =>
+        Math.Min(DiskExecutor.HangingTime.TotalSeconds / 4, pieceBytes / (KeptShare * _bytesPerSecond));
+
+    private static double ExcessOf(in Backlog backlog) => Math.Max(0, backlog.Urgency - 1);
+}

@@ -1,0 +1,105 @@
+using System.Runtime.InteropServices;
+using FastLog.Platform.Sharing;
+using FastLog.Storage.Parts;
+
+namespace FastLog.Storage.Flushing;
+
+/// <summary>
+/// The commits that wait for a round. They queue here and not in the device, so others can pass them, and they grow
+/// while they wait. A state machine, whose times are seconds on any one clock.
+/// </summary>
+internal sealed class RoundQueue(PlannerScale scale)
+{
+    /// <summary>
+    /// A round takes at least this share of what waits. Where a sync is dear, small rounds would lower the rate, and
+    /// the lower limit would make them smaller still.
+    /// </summary>
+    private const double WaitingShareMin = 0.1;
+
+    private readonly List<Commit> _waiting = [];
+
+    public bool IsEmpty => _waiting.Count == 0;
+
+    /// <summary>Since when the oldest commit waits; infinite for none.</summary>
+    public double OldestSince { get; private set; } = double.PositiveInfinity;
+
+    /// <summary>The time that the device needs for the commits that the last round has left.</summary>
+    public double LeftSeconds { get; private set; }
+
+    /// <param name="log">The log.</param>
+    /// <param name="mayUseJournal">False if the journal cannot take this commit, however small it is.</param>
+    /// <param name="since">When the commit began to wait.</param>
+    public void Add(IScheduledLog log, bool mayUseJournal, double since)
+    {
+        _waiting.Add(new Commit(log, mayUseJournal, since));
+        OldestSince = Math.Min(OldestSince, since);
+    }
+
+    /// <summary>
+    /// Moves the commits of the next round to a list. Small and large ones get half of the round each, and what the
+    /// other kind leaves, so neither waits for a long queue of the other.
+    /// </summary>
+    public void Take(in DiskPlan plan, List<Commit> round)
+    {
+        var (smallSeconds, largeSeconds) = Weigh(plan);
+        var seconds = Math.Max(plan.RoundSeconds, WaitingShareMin * (smallSeconds + largeSeconds));
+        if (smallSeconds + largeSeconds > seconds)
+        {
+            _waiting.Sort(static (one, other) => one.Due.CompareTo(other.Due));
+        }
+
+        var forSmall = Math.Max(seconds / 2, seconds - largeSeconds);
+        var forLarge = Math.Max(seconds / 2, seconds - smallSeconds);
+        var keptCount = 0;
+        (OldestSince, LeftSeconds) = (double.PositiveInfinity, 0);
+        foreach (var commit in CollectionsMarshal.AsSpan(_waiting))
+        {
+            ref var left = ref commit.IsSmall ? ref forSmall : ref forLarge;
+            if (left > 0)
+            {
+                left -= commit.Seconds;
+                round.Add(commit);
+            }
+            else
+            {
+                (_waiting[keptCount++], OldestSince) = (commit, Math.Min(OldestSince, commit.Since));
+                LeftSeconds += commit.Seconds;
+            }
+        }
+
+        CollectionsMarshal.SetCount(_waiting, keptCount);
+    }
+
+    private (double SmallSeconds, double LargeSeconds) Weigh(in DiskPlan plan)
+    {
+        var (smallSeconds, largeSeconds) = (0.0, 0.0);
+        foreach (ref var commit in CollectionsMarshal.AsSpan(_waiting))
+        {
+            commit.SizeInBytes = Math.Max(0, commit.Log.UncommittedBytes);
+            commit.IsSmall = commit.MayUseJournal && commit.SizeInBytes <= scale.SmallCommitBytesMax;
+            commit.Seconds = plan.SecondsOf(commit.SizeInBytes, commit.IsSmall, commit.Log.IsCached, scale);
+            (commit.IsSmall ? ref smallSeconds : ref largeSeconds) += commit.Seconds;
+
+            // Large commits go in the order in which they would end if all shared the device evenly.
+            commit.Due = commit.Since
+                + (commit.IsSmall ? 0 : _waiting.Count * Math.Min(commit.Seconds, plan.RoundSeconds));
+        }
+
+        return (smallSeconds, largeSeconds);
+    }
+
+    /// <summary>A log that waits, as the last round has seen it.</summary>
+    internal record struct Commit(IScheduledLog Log, bool MayUseJournal, double Since)
+    {
+        public int SizeInBytes { get; set; }
+
+        /// <summary>Whether its round chooses between the journal and its segment.</summary>
+        public bool IsSmall { get; set; }
+
+        /// <summary>The time that the device needs for it; 0 while the limit is unknown.</summary>
+        public double Seconds { get; set; }
+
+        /// <summary>Its place in the order of its kind.</summary>
+        public double Due { get; set; }
+    }
+}
