@@ -37,6 +37,12 @@ internal sealed class BrokerDetails(ClientService broker)
             response.LogLines.Add(line);
         }
 
+        foreach (var directory in request.IncludeLogLines ? broker.Node.LogDirectories : [])
+        {
+            response.DiskLimitLines.AddRange(
+                directory.Disk.Device.DescribeLimitNotes().Prepend($"# {directory.DirectoryPath}"));
+        }
+
         if (request.HistoryOfBroker >= 0)
         {
             var (traffic, disks) = broker.History.Of(request.HistoryOfBroker);

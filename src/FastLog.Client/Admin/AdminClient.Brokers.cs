@@ -57,6 +57,12 @@ public sealed partial class AdminClient
         return [.. response.ApiKeys.Select(api => (api.ApiKey, api.MinVersion, api.MaxVersion)).Order()];
     }
 
+    /// <summary>Why the limits of a broker's disks last changed. It takes DescribeConfigs on the cluster.</summary>
+    internal async Task<IReadOnlyList<string>> ListDiskLimitLinesAsync(
+        int brokerId, CancellationToken cancellationToken) =>
+        [.. (await AskForDetailsAsync(brokerId, new() { IncludeLogLines = true }, cancellationToken)
+            .ConfigureAwait(false)).DiskLimitLines];
+
     /// <summary>What a broker has counted by rack since its start. It takes Describe on the cluster.</summary>
     internal Task<DescribeClusterResponse> DescribeRackBytesAsync(int brokerId, CancellationToken cancellationToken) =>
         AskForDetailsAsync(brokerId, new() { IncludeRackBytes = true }, cancellationToken);

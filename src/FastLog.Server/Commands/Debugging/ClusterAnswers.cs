@@ -34,7 +34,11 @@ internal static class ClusterAnswers
             await AddAsync($"broker-{id}/configs.properties", () => ConfigsAsync(id)).ConfigureAwait(false);
             await AddAsync($"broker-{id}/log-dirs.json", () => admin.DescribeLogDirsAsync(id, null, cancellation))
                 .ConfigureAwait(false);
-            await AddAsync($"broker-{id}/recent.log", () => LogAsync(id)).ConfigureAwait(false);
+            await AddAsync($"broker-{id}/recent.log", () => TextAsync(admin.ListLogLinesAsync(id, cancellation)))
+                .ConfigureAwait(false);
+            await AddAsync(
+                $"broker-{id}/disk-limits.log",
+                () => TextAsync(admin.ListDiskLimitLinesAsync(id, cancellation))).ConfigureAwait(false);
         }
 
         Task<bool> AddAsync<T>(string name, Func<Task<T>> ask) => bundle.AddAsync($"cluster/{name}", ask);
@@ -49,8 +53,8 @@ internal static class ClusterAnswers
                     KeyValuePair.Create(config.Name, config.IsSensitive ? Redaction.Hidden : config.Value ?? "")))));
         }
 
-        async Task<string> LogAsync(int id) =>
-            await admin.ListLogLinesAsync(id, cancellation).ConfigureAwait(false) is { Count: > 0 } lines
+        static async Task<string> TextAsync(Task<IReadOnlyList<string>> asked) =>
+            await asked.ConfigureAwait(false) is { Count: > 0 } lines
                 ? string.Join('\n', lines) + "\n"
                 : throw new IOException("the broker cannot send its log lines: it is Kafka or an older FastLog");
     }

@@ -93,6 +93,7 @@ public sealed class BundleTests : IDisposable
             Assert.Contains(
                 files["cluster/broker-1/recent.log"].Trim().Split('\n').Select(MessageOf),
                 message => message.Contains(" ready on ", StringComparison.Ordinal));
+            Assert.StartsWith("# /", files["cluster/broker-1/disk-limits.log"], StringComparison.Ordinal);
             Assert.DoesNotContain("cluster/", files["missing.txt"], StringComparison.Ordinal);
         }
         finally
