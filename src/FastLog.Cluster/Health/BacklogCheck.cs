@@ -9,8 +9,7 @@ namespace FastLog.Cluster.Health;
 /// <summary>What health says of a backlog that keeps growing: how fast, when it does harm, and what helps.</summary>
 internal static class BacklogCheck
 {
-    /// <summary>A burst of writes passes within this time. The plan has also given up all that it may by then.
-    /// </summary>
+    /// <summary>A burst of writes passes within this time.</summary>
     private const double GrowingSecondsMin = 60;
 
     /// <summary>Any disk does so much work in a moment, however long it has taken to gather.</summary>
@@ -100,9 +99,7 @@ internal static class BacklogCheck
             : $"At this rate the disk is full in {time}.";
         var reason = Invariant($"in {where}, {subject}: the backlog is {backlog.SizeInBytes / 1e6:N0} MB, and has ")
             + $"grown by {Resource.ShowRate(backlog.LastingGrowth)} for {ShowTime(backlog.GrowingSeconds)}. {harm} "
-            + (backlog.Urgency > 0 || backlog.Kind == BacklogKind.Retention
-                ? "The work waits for the disk"
-                : "The disk is not what holds it back");
+            + CauseOf(backlog);
         return HealthCheck.Warning(label + NameSuffix, reason, advice);
     }
 
@@ -116,6 +113,13 @@ internal static class BacklogCheck
         BacklogKind.Consumers => directory.Logs.Sum(log =>
             log.Late.BacklogBytesOf(kind) is > 0 and var unread ? Math.Max(0, log.SizeInBytes - unread) : 0),
         _ => directory.Space.LastMeasured?.UsableBytes,
+    };
+
+    private static string CauseOf(in Backlog backlog) => backlog switch
+    {
+        { Kind: BacklogKind.Retention } or { Urgency: > 0, IsHarmNear: true } => "The work waits for the disk",
+        { Urgency: > 0 } => "The work waits for the disk, where producers go first",
+        _ => "The disk is not what holds it back",
     };
 
     private static string ShowTime(double seconds) => TimeSpan.FromSeconds(Math.Clamp(seconds, 60, 1e9)) switch

@@ -50,7 +50,7 @@ internal static class HealthMetrics
             "Time until a growing backlog fills its disk, or until retention can overtake late consumers.");
         meter.CreateObservableGauge(
             "fastlog.backlog.urgency", () => PerBacklog(node, (_, backlog) => backlog.Urgency), null,
-            "What the disk gives up for a backlog: up to 1 short commits, and from 1 to 2 the producers' rate.");
+            "Up to 1, a backlog waits for the disk. From 1 to 2 its harm is near, and it costs producers their rate.");
         meter.CreateObservableGauge(
             "process.max.fds", () => OpenFilesLimit.OfProcess(), null, "The limit of open file descriptors.");
     }

@@ -9,6 +9,8 @@ namespace FastLog.Cluster.Node;
 internal sealed class NodeBacklogs(
     IReadOnlyList<LogDirectory> directories, ReplicaRegistry replicas, LogCleaner cleaner, TieredStorage? tiering)
 {
+    private readonly Dictionary<(LogDirectory, BacklogKind), BacklogHarm> _harms = [];
+
     /// <summary>To be called once a second. It needs no disk.</summary>
     public void Measure()
     {
@@ -23,14 +25,23 @@ internal sealed class NodeBacklogs(
                 ofConsumers += replica.Log.Late.BacklogBytesOf(BacklogKind.Consumers);
             }
 
-            device.NoteBacklog(BacklogKind.Replicas, ofReplicas);
-            device.NoteBacklog(BacklogKind.Followers, ofFollowers);
-            device.NoteBacklog(BacklogKind.Uploads, tiering?.BacklogBytesOn(disk) ?? 0);
-            device.NoteBacklog(BacklogKind.Compaction, cleaner.BacklogBytesIn(directory));
-            device.NoteBacklog(BacklogKind.Retention, directory.Space.OverdueBytes);
-            device.NoteBacklog(BacklogKind.Consumers, ofConsumers);
-            device.NoteBacklog(BacklogKind.Scrubbing, sizeInBytes: 0);
+            var (uploads, compaction) = (tiering?.BacklogOn(disk) ?? default, cleaner.BacklogIn(directory));
+            Note(directory, BacklogKind.Replicas, ofReplicas);
+            Note(directory, BacklogKind.Followers, ofFollowers);
+            Note(directory, BacklogKind.Uploads, uploads.SizeInBytes, uploads.IsAtBound);
+            Note(directory, BacklogKind.Compaction, compaction.SizeInBytes, compaction.IsOverdue);
+            Note(directory, BacklogKind.Retention, directory.Space.OverdueBytes);
+            Note(directory, BacklogKind.Consumers, ofConsumers);
+            Note(directory, BacklogKind.Scrubbing, sizeInBytes: 0);
             device.Advance();
         }
+    }
+
+    private void Note(LogDirectory directory, BacklogKind kind, long sizeInBytes, bool isAtBound = false)
+    {
+        var (device, key) = (directory.Disk.Device, (directory, kind));
+        var backlog = device.Backlogs[(int)kind] with { SizeInBytes = sizeInBytes };
+        var harm = _harms[key] = _harms.GetValueOrDefault(key).After(backlog, isAtBound, directory.Space.LastMeasured);
+        device.NoteBacklog(kind, sizeInBytes, harm.IsNear);
     }
 }

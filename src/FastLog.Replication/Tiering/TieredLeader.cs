@@ -46,6 +46,9 @@ internal sealed class TieredLeader
     /// <inheritdoc cref="UploadBacklog.LeftBytes"/>
     public long LeftBytes => _backlog.LeftBytes;
 
+    /// <inheritdoc cref="UploadBacklog.IsAtBound"/>
+    public bool IsAtBound => _backlog.IsAtBound;
+
     public StoreComparison Comparison { get; }
 
     /// <summary>From where on the disk has records that the store is known to lack.</summary>

@@ -114,11 +114,13 @@ public sealed class TieredStorage : IAsyncDisposable
     }
 
     /// <summary>What the leaders on a disk have yet to upload; 0 while none of their closed segments waits.</summary>
-    internal long BacklogBytesOn(DiskExecutor disk)
+    internal (long SizeInBytes, bool IsAtBound) BacklogOn(DiskExecutor disk)
     {
         var leaders = _tiered.Where(pair => pair.Key.Log.Disk == disk).Select(pair => pair.Value.Leader)
             .OfType<TieredLeader>().ToList();
-        return leaders.Exists(leader => leader.Lag.SegmentsCount > 0) ? leaders.Sum(leader => leader.LeftBytes) : 0;
+        return leaders.Exists(leader => leader.Lag.SegmentsCount > 0)
+            ? (leaders.Sum(leader => leader.LeftBytes), leaders.Exists(leader => leader.IsAtBound))
+            : default;
     }
 
     /// <summary>Null unless a replica is tiered and leads.</summary>

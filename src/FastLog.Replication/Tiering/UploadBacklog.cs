@@ -12,7 +12,7 @@ namespace FastLog.Replication.Tiering;
 internal sealed class UploadBacklog(TimeProvider time)
 {
     private readonly ConcurrentDictionary<long, SegmentUpload> _uploadsByEnd = new();
-    private volatile Seen _seen = new([], null, 0, 0);
+    private volatile Seen _seen = new([], null, 0, 0, null);
     private (long EndOffset, long SinceMs) _idle = (-1, 0);
 
     /// <summary>As last noted; its times run on whatever hangs.</summary>
@@ -20,7 +20,7 @@ internal sealed class UploadBacklog(TimeProvider time)
     {
         get
         {
-            var (closed, oldestMs, ageMsMax, _) = _seen;
+            var (closed, oldestMs, ageMsMax, _, _) = _seen;
             var ageMs = Math.Max(0, WallMs - oldestMs ?? 0);
             var waitedMs = closed is [var first, ..] ? SteadyMs - first.SinceMs : 0;
             return new(closed.Length, closed.Sum(one => (long)one.Range.SizeInBytes), waitedMs)
@@ -45,6 +45,30 @@ internal sealed class UploadBacklog(TimeProvider time)
         }
     }
 
+    /// <summary>
+    /// Whether the oldest closed segment has used half of what its topic allows. The local retention cannot delete it
+    /// before its upload, and <c>segment.ms</c> bounds what a disaster costs.
+    /// </summary>
+    public bool IsAtBound
+    {
+        get
+        {
+            if (_seen is not { Closed: [var (oldest, sinceMs), ..], Settings: { } settings } seen)
+            {
+                return false;
+            }
+
+            // Retention goes by the records' own times, and by the bytes that would remain.
+            var waitedMs = SteadyMs - sinceMs;
+            var ageMs = oldest.MaxTimestampMs > 0 ? WallMs - oldest.MaxTimestampMs : waitedMs;
+            return IsHalfOf(settings.LocalRetentionBytes, seen.WaitingBytes - oldest.SizeInBytes)
+                || IsHalfOf(settings.LocalRetentionMs, ageMs)
+                || IsHalfOf(settings.SegmentMs, waitedMs);
+
+            static bool IsHalfOf(long bound, long used) => bound >= 0 && used >= bound / 2;
+        }
+    }
+
     private long SteadyMs => (long)time.GetElapsedTime(0).TotalMilliseconds;
 
     private long WallMs => time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -62,7 +86,8 @@ internal sealed class UploadBacklog(TimeProvider time)
             [.. closed],
             waiting is [var oldest, ..] ? oldest.FirstAppendMs : null,
             settings.IsRemoteCopyDisabled ? long.MaxValue : settings.SegmentMs,
-            settings.IsRemoteCopyDisabled ? 0 : waiting.Sum(range => (long)range.SizeInBytes));
+            settings.IsRemoteCopyDisabled ? 0 : waiting.Sum(range => (long)range.SizeInBytes),
+            settings);
         foreach (var done in _uploadsByEnd.Keys.Except(waiting.Select(range => range.EndOffset)))
         {
             _uploadsByEnd.TryRemove(done, out _);
@@ -89,5 +114,9 @@ internal sealed class UploadBacklog(TimeProvider time)
     }
 
     private sealed record Seen(
-        (SegmentRange Range, long SinceMs)[] Closed, long? OldestMs, long AgeMsMax, long WaitingBytes);
+        (SegmentRange Range, long SinceMs)[] Closed,
+        long? OldestMs,
+        long AgeMsMax,
+        long WaitingBytes,
+        TopicSettings? Settings);
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using FastLog.Storage.Cleaning;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage;
@@ -93,14 +94,9 @@ public sealed partial class LogCleaner : IDisposable
         crew?.Wait();
     }
 
-    /// <summary>
-    /// The dirty bytes of the logs that are due, with what has been written to them since; 0 while the cleaner rests.
-    /// It needs no disk.
-    /// </summary>
-    internal long BacklogBytesIn(LogDirectory directory) => Volatile.Read(ref _crew)?.IsAtWorkIn(directory) == true
-        ? directory.Logs.Where(log => log.Compaction is { IsDue: true, IsUncleanable: false }).Sum(log =>
-            Math.Max(0, log.Set.Segments.EstimateBytesFrom(log.Compaction.CleanedOffset) - log.Compaction.CleanedBytes))
-        : 0;
+    /// <summary>What the cleaner has yet to do in a directory; nothing while it rests. It needs no disk.</summary>
+    internal CleanerBacklog BacklogIn(LogDirectory directory) =>
+        CleanerBacklog.Of(Volatile.Read(ref _crew)?.IsAtWorkIn(directory) == true ? directory.Logs : []);
 
     /// <summary>
     /// Tries the dirtiest log that is due, on the caller's thread; false when none is. One that cannot be cleaned now is
@@ -122,21 +118,21 @@ public sealed partial class LogCleaner : IDisposable
         foreach (var log in directory.IsOffline ? [] : directory.Logs)
         {
             var isDue = log.Compaction is { IsDue: true, IsRunning: true };
+            var deadlineMs = isDue ? log.Compaction.DeadlineMs : long.MaxValue;
             if (log is { Config.IsCompacted: true, Compaction: { IsUncleanable: false, IsRunning: false } }
                 && log.Disk == directory.Disk
                 && !putOff.Contains(log)
                 && _lastStableOffsetOf(log) is { } bound
-                && TryLookAt(directory, log, bound) is { } range
-                && range.IsDue(log.Config))
+                && TryLookAt(directory, log, bound) is { } range)
             {
-                isDue = true;
-                if (range.DirtyRatio > ratioMax)
+                (isDue, deadlineMs) = (range.IsDue(log.Config), range.DeadlineMs ?? long.MaxValue);
+                if (isDue && range.DirtyRatio > ratioMax)
                 {
                     (dirtiest, ratioMax) = ((log, bound), range.DirtyRatio);
                 }
             }
 
-            log.Compaction.IsDue = isDue;
+            (log.Compaction.IsDue, log.Compaction.DeadlineMs) = (isDue, deadlineMs);
         }
 
         return dirtiest;

@@ -57,7 +57,7 @@ internal sealed class LogCleaning : IDisposable
         }
         finally
         {
-            log.Compaction.CleanedBytes = 0;
+            (log.Compaction.CleanedBytes, log.Compaction.MovedPerDirtyByte) = (0, 0);
             log.Compaction.End();
         }
     }
@@ -78,6 +78,7 @@ internal sealed class LogCleaning : IDisposable
         CleanerRun run = new() { FirstDirtyOffset = range.FirstDirtyOffset, EndOffset = range.FirstDirtyOffset };
         if (range.IsEmpty)
             return run with { Outcome = CleanerOutcome.NothingToClean };
+        log.Compaction.MovedPerDirtyByte = range.MovedPerDirtyByte;
         // A cleaning reads the dirty part twice and the clean part once. So much of the former counts as done.
         var doneShare = range.DirtyBytes / ((2.0 * range.DirtyBytes) + range.CleanBytes);
         using SegmentBatchReader reader = new(_bufferBytes, bytes =>

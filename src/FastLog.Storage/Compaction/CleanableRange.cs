@@ -19,6 +19,15 @@ internal readonly record struct SegmentSummary(
 internal readonly record struct CleanableRange(
     long FirstDirtyOffset, long EndOffset, long CleanBytes, long DirtyBytes, bool IsOverdue)
 {
+    /// <summary>After this time it is overdue; null if it never is.</summary>
+    public long? DeadlineMs { get; init; }
+
+    /// <summary>
+    /// About how many bytes a cleaning moves for each dirty one. It reads the dirty part for its keys, reads both parts
+    /// to copy them, and writes as much as the clean part if all records are updates.
+    /// </summary>
+    public double MovedPerDirtyByte => 2.0 * (CleanBytes + DirtyBytes) / Math.Max(1, DirtyBytes);
+
     public bool IsEmpty => DirtyBytes == 0 || EndOffset <= FirstDirtyOffset;
 
     /// <summary>The dirty share, 0 to 1.</summary>
@@ -47,7 +56,7 @@ internal readonly record struct CleanableRange(
         bool isKnown = checkpointedOffset >= logStartOffset && checkpointedOffset <= activeBase;
         long firstDirty = isKnown ? checkpointedOffset : logStartOffset;
         long end = Math.Min(activeBase, BaseOfSegmentWith(segments, upperBoundOffset));
-        bool isOverdue = false;
+        long oldestMs = long.MaxValue;
         long cleanBytes = 0;
         long dirtyBytes = 0;
         foreach (ref readonly SegmentSummary segment in segments[..^1])
@@ -62,9 +71,11 @@ internal readonly record struct CleanableRange(
             if (segment.BaseOffset >= end)
                 break;
             dirtyBytes += segment.SizeInBytes;
-            isOverdue |= segment.FirstTimestampMs > 0 && segment.FirstTimestampMs < nowMs - config.MaxCompactionLagMs;
+            oldestMs = segment.FirstTimestampMs > 0 ? Math.Min(oldestMs, segment.FirstTimestampMs) : oldestMs;
         }
-        return new CleanableRange(firstDirty, end, cleanBytes, dirtyBytes, isOverdue);
+        long? deadlineMs =
+            config.MaxCompactionLagMs < long.MaxValue - oldestMs ? oldestMs + config.MaxCompactionLagMs : null;
+        return new(firstDirty, end, cleanBytes, dirtyBytes, IsOverdue: nowMs > deadlineMs) { DeadlineMs = deadlineMs };
     }
 
     private static long BaseOfSegmentWith(ReadOnlySpan<SegmentSummary> segments, long offset)

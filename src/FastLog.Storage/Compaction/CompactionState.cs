@@ -34,6 +34,13 @@ public sealed class CompactionState
     /// <summary>Whether the cleaner found the log worth cleaning when it last looked.</summary>
     internal bool IsDue { get; set; }
 
+    /// <summary>The <see cref="CleanableRange.DeadlineMs"/> of that look. It can pass while the cleaner is busy.
+    /// </summary>
+    internal long DeadlineMs { get; set; } = long.MaxValue;
+
+    /// <summary>The <see cref="CleanableRange.MovedPerDirtyByte"/> of the running cleaning; 0 without one.</summary>
+    internal double MovedPerDirtyByte { get; set; }
+
     /// <summary>How many dirty bytes the running cleaning is through with.</summary>
     internal long CleanedBytes { get; set; }
 

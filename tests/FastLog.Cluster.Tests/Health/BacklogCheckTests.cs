@@ -12,6 +12,7 @@ public sealed class BacklogCheckTests
         GrowingSeconds = 240,
         LastingGrowth = 5e6,
         Urgency = 2,
+        IsHarmNear = true,
     };
 
     [Fact]
@@ -52,6 +53,12 @@ public sealed class BacklogCheckTests
 
         Assert.EndsWith(cause, BacklogCheck.Of(backlog, "/data", roomBytes: null).Reason, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void Without_harm_a_warning_says_that_producers_go_first() => Assert.EndsWith(
+        "waits for the disk, where producers go first",
+        BacklogCheck.Of(Uploads with { Urgency = 1, IsHarmNear = false }, "/data", roomBytes: null).Reason,
+        StringComparison.Ordinal);
 
     [Fact]
     public void A_backlog_that_the_disk_does_in_a_moment_gets_no_warning() =>
