@@ -118,6 +118,7 @@ internal sealed class DescribeClusterHandler(IBrokerView view, DescribedNodes en
         var ailments = node.Ailments.Select(ailment => (ailment.NodeId, ailment.Name, ailment.Text))
             .Concat(node.Stalls.Select(stall => (stall.NodeId, stall.Name, stall.Text)))
             .Concat(node.FindKeyProblems().Concat(node.FindConfigProblems()).Concat(BacklogCheck.Of(node))
+                .Concat(SaturationCheck.Of(node))
                 .Select(check => (node.NodeId, check.Name, Text: check.Reason)));
         foreach (var one in ailments)
         {

@@ -26,6 +26,11 @@ public static class AilmentCheck
             return StoredConfigsCheck.Of(text);
         }
 
+        if (name == SaturationCheck.Name)
+        {
+            return SaturationCheck.Of(text);
+        }
+
         if ((Stall.FindAdvice(name) ?? BacklogCheck.FindAdvice(name)) is { } advice)
         {
             return HealthCheck.Warning(name, text, advice);

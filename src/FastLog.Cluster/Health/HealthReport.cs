@@ -39,6 +39,7 @@ public sealed record HealthReport(
             .. facts.TableProblems,
             .. facts.Ailments.Select(ailment => AilmentCheck.Of(ailment.Name, ailment.Text)),
             .. facts.Stalls.Select(stall => AilmentCheck.Of(stall.Name, stall.Text)),
+            .. facts.SaturatedDisks,
             .. facts.Backlogs,
             .. facts.Directories.Select(directory => directory.CheckSpace()).OfType<HealthCheck>(),
             .. facts.Journal?.Check() is { } journal ? [journal] : Array.Empty<HealthCheck>(),

@@ -63,6 +63,9 @@ public sealed record NodeFacts(
     /// <summary>Its queues that do not move.</summary>
     internal IReadOnlyList<Stall> Stalls { get; init; } = [];
 
+    /// <summary>Its disks whose commits keep queueing.</summary>
+    internal IReadOnlyList<HealthCheck> SaturatedDisks { get; init; } = [];
+
     /// <summary>Its backlogs that keep growing.</summary>
     internal IReadOnlyList<HealthCheck> Backlogs { get; init; } = [];
 
@@ -90,6 +93,7 @@ public sealed record NodeFacts(
             Uploads = UploadFacts.Read(node),
             Journal = JournalHealth.Read(node),
             Stalls = node.Progress.Stalls,
+            SaturatedDisks = SaturationCheck.Of(node),
             Backlogs = [.. BacklogCheck.Of(node)],
             JournalGains =
                 [.. node.AllDirectories.Select(one => (one.DirectoryPath, JournalAdvice.GainPercentOf(one)))],

@@ -18,10 +18,12 @@ internal sealed class ProgressWatch : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly WatchedDirectory[] _devices;
     private readonly UncommittedWrites _writes;
+    private readonly SaturationWatch[] _saturations;
     private readonly StallList _list;
     private readonly IWorker _worker;
     private ITimer[] _timers = [];
     private volatile IReadOnlyList<Stall> _stalls = [];
+    private volatile IReadOnlyList<HealthCheck> _saturatedDisks = [];
 
     public ProgressWatch(NodeParts parts, IFileSystem files, ILogger logger, TimeProvider time)
     {
@@ -33,6 +35,7 @@ internal sealed class ProgressWatch : IAsyncDisposable
                 one => WatchedDirectory.AllOf(one, one == directories.Metadata, files, ConfiguredRate)),
         ];
         _writes = new UncommittedWrites(parts.Replicas);
+        _saturations = [.. directories.All.Select(one => new SaturationWatch(parts.NodeId, one, ConfiguredRate))];
         _list = new StallList(parts.NodeId, logger);
         _worker = NodeEnvironment.Current.CreateWorker("progress", Turn);
         Surveys = [.. directories.All.Select(one => new DirectorySurvey(one))];
@@ -50,6 +53,9 @@ internal sealed class ProgressWatch : IAsyncDisposable
 
     /// <summary>The queues whose work was overdue at the last two looks.</summary>
     public IReadOnlyList<Stall> Stalls => _stalls;
+
+    /// <summary>A warning for each disk whose commits keep queueing.</summary>
+    public IReadOnlyList<HealthCheck> SaturatedDisks => _saturatedDisks;
 
     /// <summary>Starts at once. The task ends when all disks that do not hang have given their first figures.</summary>
     public async Task StartAsync()
@@ -83,6 +89,7 @@ internal sealed class ProgressWatch : IAsyncDisposable
     {
         _writes.Look();
         _stalls = _list.Look(Queues.All.Select(queue => (queue, queue.Oldest)), _time.GetUtcNow());
+        _saturatedDisks = [.. _saturations.Select(watch => watch.Look()).OfType<HealthCheck>()];
         return (int)LookPeriod.TotalMilliseconds;
     }
 }

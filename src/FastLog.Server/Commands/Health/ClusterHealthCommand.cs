@@ -25,7 +25,8 @@ internal static class ClusterHealthCommand
         var wait = new Option<uint?>("--wait")
         {
             Description = "Repeat the checks until all pass, for at most this long. Useful for rolling restarts. "
-                + "Warnings about Iceberg tables, stored configs and backlogs are shown, but count as passed.",
+                + "Warnings about Iceberg tables, stored configs, backlogs and saturated disks are shown, but "
+                + "count as passed.",
             HelpName = "SECONDS",
         };
         var json = ClientCommand.Json();
@@ -166,7 +167,7 @@ internal static class ClusterHealthCommand
     // These warnings can last for days, and say nothing about whether the next broker may stop.
     private static bool AllowsRestart(CheckReport report) =>
         report.Checks.All(check => check.Status == HealthStatus.Ok
-            || check.Name is TableChecks.Name or StoredConfigsCheck.Name
+            || check.Name is TableChecks.Name or StoredConfigsCheck.Name or SaturationCheck.Name
             || BacklogCheck.FindAdvice(check.Name) is not null);
 
     // A user who may describe the cluster and not its configs gets all other checks.
