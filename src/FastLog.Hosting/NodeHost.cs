@@ -6,7 +6,7 @@ using FastLog.Hosting.Balancing;
 using FastLog.Hosting.Capacity;
 using FastLog.Hosting.Mirrors;
 using FastLog.Hosting.Tables;
-using FastLog.Platform.Sharing;
+using FastLog.Platform.Kernel;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Hosting;
@@ -114,9 +114,6 @@ public sealed class NodeHost : IAsyncDisposable
                 .StartAsync(config, options.Files, options.Loggers, options.Time, cancellationToken)
                 .ConfigureAwait(false);
             server.Capacity?.ReadHost = new LinuxHost(KernelFiles.Real).Knowing(NodeSample.PathsOf(server.Node)).Read;
-            CoreGauge.AllowedCores = new CgroupLimits(KernelFiles.Real).ReadCores() is { } quota
-                ? Math.Min(quota, Environment.ProcessorCount)
-                : Environment.ProcessorCount;
             registry.Start(server, log);
             var tables = new BackgroundTables(server, registry, options);
             console.Start(server, registry, tables, options);

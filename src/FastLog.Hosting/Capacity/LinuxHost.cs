@@ -1,6 +1,8 @@
 using System.Runtime;
 using FastLog.Cluster.Capacity;
-using static FastLog.Hosting.Capacity.KernelFiles;
+using FastLog.Platform.Kernel;
+using FastLog.Platform.Sharing;
+using static FastLog.Platform.Kernel.KernelFiles;
 
 namespace FastLog.Hosting.Capacity;
 
@@ -69,37 +71,30 @@ internal sealed class LinuxHost(KernelFiles files)
             return null;
         }
 
+        var limit = _cgroup.ReadWriteLimit(files.Text(folder + "/dev").Trim());
         return new DeviceSample(
             Path.GetFileName(folder),
             new(writtenSectors * SectorBytes, writes),
             new(readSectors * SectorBytes, reads),
             busyMs / 1000)
         {
-            WriteLimit = _cgroup.ReadWriteLimit(files.Text(folder + "/dev").Trim()),
+            WriteLimit = new(limit.Bytes, limit.Requests),
         };
     }
 
     private CpuSample? ReadCpu()
     {
-        var allowed = (
-            from row in files.Rows("/proc/self/status")
-            where row[0] == "Cpus_allowed_list:"
-            from range in row[^1].Split(',')
-            let ends = Array.ConvertAll(range.Split('-'), end => (int)Number(end))
-            from core in Enumerable.Range(ends[0], ends[^1] - ends[0] + 1)
-            select $"cpu{core}").ToHashSet();
-        var cores = files.Rows("/proc/stat").Where(row => row.Length > 5 && allowed.Contains(row[0])).ToList();
-        if (cores.Count == 0)
+        var cores = CoreTicks.ReadAllowed(files);
+        if (cores.CoresCount == 0)
         {
             return null;
         }
 
-        // A core that waits for a disk is idle too.
         return new CpuSample(
             Environment.CpuUsage.TotalTime.TotalSeconds,
             JitInfo.GetCompilationTime().TotalSeconds,
-            cores.Sum(row => Number(row[4]) + Number(row[5])) / TicksPerSecond,
-            cores.Count,
+            (cores.Total - cores.Busy) / TicksPerSecond,
+            cores.CoresCount,
             _cgroup.ReadCores(),
             ReadThreads());
     }

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using FastLog.Records;
+using FastLog.Platform.Kernel;
 
 namespace FastLog.Platform.Sharing;
 
@@ -9,14 +9,11 @@ namespace FastLog.Platform.Sharing;
 /// </summary>
 internal sealed class CoreGauge
 {
-    private CoreTicks _machine;
+    private CoreTicks _cores;
     private (TimeSpan Used, long Timestamp) _process;
+    private double? _quotaCores;
 
-    /// <summary>The cores that the process may use. .NET rounds a container's quota up, so a node sets the exact one.
-    /// </summary>
-    public static double AllowedCores { get; set; } = Environment.ProcessorCount;
-
-    /// <summary>Whether the machine, or a container's part of it, was full since the last call.</summary>
+    /// <summary>Whether the cores that the process may run on, or its quota, were full since the last call.</summary>
     public bool WereFull()
     {
         if (!NodeEnvironment.Current.HasThreads)
@@ -24,22 +21,13 @@ internal sealed class CoreGauge
             return false;
         }
 
-        var (time, machine, process) = (NodeEnvironment.Current.Time, _machine, _process);
+        var (time, files, cores, process) = (NodeEnvironment.Current.Time, KernelFiles.Real, _cores, _process);
         using var self = Process.GetCurrentProcess();
-        (_machine, _process) = (ReadMachine(), (self.TotalProcessorTime, time.GetTimestamp()));
-        var allowed = time.GetElapsedTime(process.Timestamp, _process.Timestamp) * AllowedCores;
-        return _machine.WereScarceSince(machine) || _process.Used - process.Used > CoreTicks.FullShare * allowed;
-    }
+        (_cores, _process) = (CoreTicks.ReadAllowed(files), (self.TotalProcessorTime, time.GetTimestamp()));
 
-    private static CoreTicks ReadMachine()
-    {
-        try
-        {
-            return CoreTicks.Parse(LinuxCalls.AreUsed ? File.ReadLines("/proc/stat").FirstOrDefault("") : "");
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or FormatException)
-        {
-            return default;
-        }
+        // .NET rounds a container's quota up.
+        _quotaCores ??= Math.Min(new CgroupLimits(files).ReadCores() ?? double.MaxValue, Environment.ProcessorCount);
+        var allowed = time.GetElapsedTime(process.Timestamp, _process.Timestamp) * _quotaCores.Value;
+        return _cores.WereScarceSince(cores) || _process.Used - process.Used > CoreTicks.FullShare * allowed;
     }
 }

@@ -1,5 +1,7 @@
 using FastLog.Cluster.Capacity;
 using FastLog.Hosting.Capacity;
+using FastLog.Platform.Kernel;
+using FastLog.Platform.Sharing;
 
 namespace FastLog.Hosting.Tests.Capacity;
 
@@ -50,6 +52,17 @@ public sealed class LinuxHostTests : IDisposable
     }
 
     [Theory]
+    [InlineData("0", false)]
+    [InlineData("1-2", true)]
+    public void A_pinned_process_lacks_cores_only_if_its_own_are_full(string allowed, bool areScarce)
+    {
+        Write("proc/self/status", $"Cpus_allowed_list:\t{allowed}");
+        Write("proc/stat", "cpu  260 0 0 40 0", "cpu0 60 0 0 40 0", "cpu1 100 0 0 0 0", "cpu2 100 0 0 0 0");
+
+        Assert.Equal(areScarce, CoreTicks.ReadAllowed(Files).WereScarceSince(default));
+    }
+
+    [Theory]
     [InlineData("0::/a/b")]
     [InlineData("2:cpu,cpuacct:/container\n1:blkio:/container")]
     public void The_tightest_limits_of_either_cgroup_version_count(string groups)
@@ -66,7 +79,7 @@ public sealed class LinuxHostTests : IDisposable
         var limits = new CgroupLimits(Files);
 
         Assert.Equal(1.5, limits.ReadCores());
-        Assert.Equal(new DiskAmount(500, 30), limits.ReadWriteLimit("8:0"));
+        Assert.Equal((500.0, 30.0), limits.ReadWriteLimit("8:0"));
         Assert.Equal(default, limits.ReadWriteLimit("8:32"));
     }
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace FastLog.Hosting.Capacity;
+namespace FastLog.Platform.Kernel;
 
 /// <summary>Reads <c>/proc</c> and <c>/sys</c>. A file that is missing or forbidden counts as empty.</summary>
 /// <param name="root">The directory that stands for <c>/</c>.</param>

@@ -1,7 +1,6 @@
-using FastLog.Cluster.Capacity;
-using static FastLog.Hosting.Capacity.KernelFiles;
+using static FastLog.Platform.Kernel.KernelFiles;
 
-namespace FastLog.Hosting.Capacity;
+namespace FastLog.Platform.Kernel;
 
 /// <summary>The limits of this process' cgroup, in version 1 or 2.</summary>
 internal sealed class CgroupLimits(KernelFiles files)
@@ -18,7 +17,8 @@ internal sealed class CgroupLimits(KernelFiles files)
         .Min(cores => (double?)cores);
 
     /// <summary>What the process may write in a second to the device with this "major:minor".</summary>
-    public DiskAmount ReadWriteLimit(string device) => new(Least(device, "bps"), Least(device, "iops"));
+    public (double Bytes, double Requests) ReadWriteLimit(string device) =>
+        (Least(device, "bps"), Least(device, "iops"));
 
     // In version 1, the throttle of a parent does not bind its children.
     private double Least(string device, string unit)
