@@ -35,6 +35,7 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
     private readonly BatchOrder _order = order;
     private readonly Lock _scheduling = new();
     private readonly SharedBlocks _blocks = new();
+    private readonly List<DiskLoan> _loans = [];
 
     // The queued batches come first. The one behind them serves all that are decided at once.
     private List<Batch> _batches = [];
@@ -44,6 +45,7 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
     private int _openCount;
     private RequestContext _context;
     private ProduceOperation _operation = null!;
+    private DiskIntakes _intakes = null!;
     private int _timeoutMs;
     private long _queuedAtMs;
     private long _chargedBytes;
@@ -75,11 +77,12 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
     private AppendRounds Rounds => IsInPass ? _context.State.Rounds : field ??= new();
 
     /// <summary>Begins a new life for one request.</summary>
-    public void Begin(in RequestContext context, ProduceRequest request, ProduceOperation operation)
+    public void Begin(
+        in RequestContext context, ProduceRequest request, ProduceOperation operation, DiskIntakes intakes)
     {
         BeginLife();
         operation.Begin(context, request.Acks);
-        (_context, _operation, _timeoutMs) = (context, operation, request.TimeoutMs);
+        (_context, _operation, _intakes, _timeoutMs) = (context, operation, intakes, request.TimeoutMs);
         (Acks, IsTransactional) = (request.Acks, request.TransactionalId is not null);
         (_openCount, _hasFailed, _isAbandoned, IsInPass) = (1, false, false, true);
     }
@@ -103,10 +106,16 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
         var batch = _batches[_queuedCount];
         batch.Begin(partition, sent, entry, Acks == 0 ? null : _operation.AddWait(partition, entry));
         (batch.Records, batch.Guard, batch.IsAcksAll) = (records, Admission.GuardOf(partition), Acks == AcksAll);
+        batch.Loan = partition.SyncsBeforeAck ? LoanFor(partition) : null;
+        batch.Loan?.Bytes += records.Length;
         if (partition.Appends.Add(batch))
         {
             Rounds.Add(partition);
             RefuseIfHanging(batch);
+        }
+        else
+        {
+            batch.NoteInLoan();
         }
     }
 
@@ -125,6 +134,11 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
     /// <summary>The handler is done, and must not touch this any more.</summary>
     public void End()
     {
+        foreach (var loan in _loans)
+        {
+            loan.Writer.Intake.Open(loan);
+        }
+
         if (_queuedCount > 0)
         {
             _context.Response.MarkWaiting();
@@ -180,6 +194,33 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
         pool.Return(this);
     }
 
+    private DiskLoan LoanFor(Partition partition)
+    {
+        var disk = partition.Disk;
+        foreach (var loan in _loans)
+        {
+            if (loan.Writer.Intake.Disk == disk)
+            {
+                return loan;
+            }
+        }
+
+        _loans.Add(DiskLoan.Rent(_intakes.WriterOf(_context, disk)));
+        return _loans[^1];
+    }
+
+    private void HandOverLoans()
+    {
+        // Queued batches are noted only now, because several threads may have decided them.
+        for (var i = 0; i < _queuedCount; i++)
+        {
+            _batches[i].NoteInLoan();
+        }
+
+        _loans.ForEach(static loan => loan.CloseWhenCommitted());
+        _loans.Clear();
+    }
+
     // The batch that is being written waits on: its producer would send again what may be stored.
     private void RefuseIfHanging(Batch batch)
     {
@@ -231,6 +272,7 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
     {
         if (Interlocked.Decrement(ref _openCount) == 0)
         {
+            HandOverLoans();
             Answer(waitedMs: _queuedCount > 0 ? EndWaiting() : 0);
         }
 
@@ -276,15 +318,28 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
         private SentBatch _sent;
         private Entry _entry = null!;
         private PendingWrite? _wait;
+        private long? _endOffset;
         private bool _isQueued;
         private bool _isKeptBack;
 
         public Partition Partition { get; private set; } = null!;
 
+        /// <summary>Where its bytes count; null for a topic without syncs.</summary>
+        public DiskLoan? Loan { get; set; }
+
         public void Begin(Partition partition, in SentBatch sent, Entry entry, PendingWrite? wait) =>
             (Partition, _sent, _entry, _wait, _isQueued, _isKeptBack) = (partition, sent, entry, wait, false, false);
 
-        public void Clear() => (Partition, _sent, _entry, _wait, Records) = (null!, default, null!, null, default);
+        public void Clear() =>
+            (Partition, _sent, _entry, _wait, Records, Loan) = (null!, default, null!, null, default, null);
+
+        public void NoteInLoan()
+        {
+            if (_endOffset is { } endOffset)
+            {
+                Loan?.NoteAppended(Partition, endOffset, Records.Length);
+            }
+        }
 
         public override AppendOutcome? FindRefusal()
         {
@@ -305,6 +360,8 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
 
         public override void OnDone(in AppendOutcome outcome)
         {
+            var isWritten = outcome.Error == ErrorCode.None && !outcome.Appended.IsDuplicate;
+            _endOffset = isWritten ? outcome.Appended.LastOffset + 1 : null;
             produce._operation.Fill(_entry, Partition, outcome);
             produce.Count(Partition.Topic, Records, _entry);
             Partition.Settle(_wait, outcome, Origin, IsAcksAll);

@@ -51,6 +51,9 @@ internal sealed partial class ProduceHandler(
     /// <inheritdoc cref="ProduceAppends.HasSeveralDisks"/>
     public bool HasSeveralDisks { get; init; }
 
+    /// <summary>Shares each disk among the connections that write to it.</summary>
+    public DiskIntakes Intakes { get; init; } = new(wheel, backoffMs: 0, hasSeveralDisks: false);
+
     internal override void Handle(in RequestContext context, ref MessageReader body)
     {
         var request = context.State.Produce;
@@ -62,7 +65,7 @@ internal sealed partial class ProduceHandler(
             ? gate.Look(request, context.Version, refusals)
             : ProduceAdmission.Known;
         var produce = _produces.Rent();
-        produce.Begin(context, request, _operations.Rent());
+        produce.Begin(context, request, _operations.Rent(), Intakes);
         (produce.Admission, produce.Refusals, produce.HasSeveralDisks) = (admission, refusals, HasSeveralDisks);
         if (admission.MustAsk)
         {

@@ -23,6 +23,8 @@ internal static class ProducerApis
             {
                 Registry = broker.Registry,
                 HasSeveralDisks = broker.Node.Config.LogDirs.Count > 1,
+                Intakes = new DiskIntakes(
+                    broker.Wheel, broker.Node.Config.FlushBackoffMs, broker.Node.Config.LogDirs.Count > 1),
             }),
         Api.OfBrokers(
             ApiKey.InitProducerId,

@@ -89,6 +89,9 @@ internal sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princ
     /// <summary>The partitions for which this pass of the read loop has queued batches.</summary>
     public AppendRounds Rounds { get; } = new();
 
+    /// <summary>The connection's part in each disk that it has written to.</summary>
+    public List<DiskWriter> Writers { get; } = [];
+
     /// <summary>The fetch request being handled; valid until its handler returns.</summary>
     public FetchRequest Fetch { get; } = new();
 

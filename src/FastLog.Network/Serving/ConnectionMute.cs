@@ -42,8 +42,12 @@ internal sealed class ConnectionMute : IDisposable
                 return;
             }
 
+            if (_duration == TimeSpan.Zero)
+            {
+                _queue.Mute();
+            }
+
             (_began, _duration) = (_time.GetTimestamp(), duration);
-            _queue.Mute();
             _timer.Change(duration, Timeout.InfiniteTimeSpan);
         }
     }
@@ -65,8 +69,11 @@ internal sealed class ConnectionMute : IDisposable
                 return;
             }
 
-            _duration = TimeSpan.Zero;
-            _queue.Unmute();
+            if (_duration > TimeSpan.Zero)
+            {
+                _duration = TimeSpan.Zero;
+                _queue.Unmute();
+            }
         }
     }
 }

@@ -34,7 +34,7 @@ internal sealed partial class ResponseQueue(Connection connection, RequestBytesB
     private bool _sending;
     private bool _inPass;
     private ReaderWait _readerWait;
-    private bool _muted;
+    private int _mutesCount;
     private bool _draining;
     private bool _closed;
 
@@ -170,23 +170,22 @@ internal sealed partial class ResponseQueue(Connection connection, RequestBytesB
         }
     }
 
-    /// <summary>No request starts before <see cref="Unmute"/>.</summary>
+    /// <summary>No request starts until each call has had its <see cref="Unmute"/>.</summary>
     public void Mute()
     {
         lock (_gate)
         {
-            _muted = true;
+            _mutesCount++;
         }
     }
 
-    /// <summary>Requests start again.</summary>
+    /// <summary>Takes back one <see cref="Mute"/>. The read loop goes on upon another thread.</summary>
     public void Unmute()
     {
         bool wake;
         lock (_gate)
         {
-            _muted = false;
-            wake = TakeReaderWait(ReaderWait.Sound);
+            wake = --_mutesCount == 0 && TakeReaderWait(ReaderWait.Sound);
         }
 
         if (wake)
@@ -434,12 +433,12 @@ internal sealed partial class ResponseQueue(Connection connection, RequestBytesB
 
     private bool WaitsWhileMuted()
     {
-        if (_muted)
+        if (_mutesCount > 0)
         {
             _readerWait = ReaderWait.Sound;
         }
 
-        return _muted;
+        return _mutesCount > 0;
     }
 
     private bool TakeReaderWait(ReaderWait reason)

@@ -320,6 +320,7 @@ internal sealed class LeaderReplication : ILogListener, IIsrProposer
 
     public void OnDurableEndAdvanced(PartitionLog log, long durableEndOffset)
     {
+        _partition.AdvanceOwnDiskWaiters(durableEndOffset);
         IsrChange? change;
         News news;
         lock (_lock)

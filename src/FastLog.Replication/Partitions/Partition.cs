@@ -20,6 +20,7 @@ namespace FastLog.Replication.Partitions;
 /// </remarks>
 public sealed partial class Partition : ILogListener
 {
+    private readonly OffsetWaiters _ownDiskWaiters;
     private readonly OffsetWaiters _durableWaiters;
     private readonly OffsetWaiters _highWatermarkWaiters;
     private readonly OffsetWaiters _lastStableWaiters;
@@ -60,6 +61,7 @@ public sealed partial class Partition : ILogListener
         _leaderEpoch = leaderEpoch;
         _logger = logger;
         _inSyncReplicasCount = replica.Image.Isr.Length;
+        _ownDiskWaiters = new OffsetWaiters(this);
         _durableWaiters = new OffsetWaiters(this);
         _highWatermarkWaiters = new OffsetWaiters(this);
         _lastStableWaiters = new OffsetWaiters(this);
@@ -127,6 +129,9 @@ public sealed partial class Partition : ILogListener
 
     /// <summary>The threads that may wait for the partition's disk.</summary>
     internal DiskExecutor Disk => Log.Disk;
+
+    /// <summary>Whether records count as durable only after a commit.</summary>
+    internal bool SyncsBeforeAck => Log.Config.SyncsBeforeAck;
 
     /// <summary>The loss in the metadata that an operator has told this leader to accept.</summary>
     internal LostOffsets? AcceptedLoss { get; set; }
@@ -252,6 +257,13 @@ public sealed partial class Partition : ILogListener
     /// lets it say so; false if it is already.</summary>
     internal bool TryWaitForDurable(IOffsetWaiter w, long endOffset) => _durableWaiters.TryAdd(w, endOffset);
 
+    /// <summary>Waits until all below an offset is on the leader's disk, whatever its followers and its lease do;
+    /// false if it is already. The waiter cannot be removed.</summary>
+    internal bool TryWaitForOwnDisk(IOffsetWaiter w, long endOffset) => _ownDiskWaiters.TryAdd(w, endOffset);
+
+    /// <summary>The leader's log has a new durable end.</summary>
+    internal void AdvanceOwnDiskWaiters(long durableEnd) => _ownDiskWaiters.Advance(durableEnd);
+
     /// <summary>Waits until the high watermark has reached an offset; false if it has already.</summary>
     internal bool TryWaitForHighWatermark(IOffsetWaiter w, long offset) => _highWatermarkWaiters.TryAdd(w, offset);
 
@@ -284,6 +296,7 @@ public sealed partial class Partition : ILogListener
         var first = Interlocked.CompareExchange(ref _failure, (short)error, (short)ErrorCode.None);
         var reason = first == (short)ErrorCode.None ? error : (ErrorCode)(short)first;
         _watchers.Fail(reason);
+        _ownDiskWaiters.Fail(reason);
         _durableWaiters.Fail(reason);
         _highWatermarkWaiters.Fail(reason);
         _lastStableWaiters.Fail(reason);
@@ -325,6 +338,7 @@ public sealed partial class Partition : ILogListener
 
     private void AdvanceDurableEnd(long durableEnd)
     {
+        AdvanceOwnDiskWaiters(durableEnd);
         AdvanceHighWatermark(durableEnd);
         AdvanceDurableWaiters(durableEnd);
     }

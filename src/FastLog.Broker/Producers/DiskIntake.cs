@@ -1,0 +1,109 @@
+using FastLog.Broker.Delayed;
+using FastLog.Platform;
+
+namespace FastLog.Broker.Producers;
+
+/// <summary>
+/// Tells the <see cref="FairShares"/> of one disk what connections have sent to it and what it has committed.
+/// Thread-safe. Under its lock it takes those of a connection's queue, of the device and of the wheel.
+/// </summary>
+internal sealed class DiskIntake(DiskExecutor disk, TimerWheel wheel, IntakeWindow window, bool hasOtherDisks)
+    : TimedOperation
+{
+    private const int LookPeriodMs = 50;
+
+    private readonly Lock _lock = new();
+    private readonly FairShares _shares = new();
+    private readonly LinkedList<DiskLoan> _loans = [];
+    private bool _isScheduled;
+    private int _writtenOffCount;
+
+    /// <summary>Whether the disk hangs and counts nothing: a connection that it held could not write to the others.
+    /// </summary>
+    private bool _isBypassed;
+
+    public DiskExecutor Disk => disk;
+
+    /// <summary>Counts a request's bytes, and may hold its connection.</summary>
+    public void Open(DiskLoan loan)
+    {
+        var nowMs = loan.OpenedAtMs = wheel.ElapsedMs();
+        lock (_lock)
+        {
+            loan.IsCounted = !_isBypassed;
+            if (_isBypassed)
+            {
+                return;
+            }
+
+            if (window.IsDue(nowMs))
+            {
+                window.Update(nowMs, disk.Device.Limit.Bytes, disk.Device.Plan.RoundSeconds);
+                Resize();
+            }
+
+            _loans.AddLast(loan.Node);
+            _shares.Borrow(loan.Writer, loan.Bytes);
+            LookLater();
+        }
+    }
+
+    /// <summary>The request's bytes are committed, or never will be.</summary>
+    public void Close(DiskLoan loan, bool isCommitted)
+    {
+        lock (_lock)
+        {
+            window.CountCommitted(isCommitted ? loan.Bytes : 0);
+            if (loan.Node.List is null)
+            {
+                _writtenOffCount--;
+            }
+            else
+            {
+                Repay(loan);
+            }
+
+            if (_isBypassed && (isCommitted || _writtenOffCount == 0))
+            {
+                _isBypassed = false;
+                Resize();
+            }
+        }
+    }
+
+    /// <summary>Writes off what hangs, so that it holds no connection for good.</summary>
+    internal override void OnDeadline()
+    {
+        var hangingSinceMs = wheel.ElapsedMs() - DiskExecutor.HangingTime.TotalMilliseconds;
+        lock (_lock)
+        {
+            while (_loans.First?.Value is { } oldest && oldest.OpenedAtMs <= hangingSinceMs)
+            {
+                _isBypassed = hasOtherDisks;
+                _writtenOffCount++;
+                Repay(oldest);
+            }
+
+            _isScheduled = false;
+            Resize();
+            LookLater();
+        }
+    }
+
+    private void Resize() => _shares.Resize(_isBypassed ? long.MaxValue : window.Bytes);
+
+    private void Repay(DiskLoan loan)
+    {
+        _loans.Remove(loan.Node);
+        _shares.Repay(loan.Bytes);
+    }
+
+    private void LookLater()
+    {
+        if (_shares.IsAnyHeld && !_isScheduled)
+        {
+            _isScheduled = true;
+            wheel.Schedule(this, LookPeriodMs);
+        }
+    }
+}
