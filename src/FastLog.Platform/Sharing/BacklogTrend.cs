@@ -65,8 +65,8 @@ internal sealed class BacklogTrend(BacklogKind kind)
             : 1;
 
         // Above 1 each step costs producers rate, so the steps get smaller as the backlog nears the pace that it needs.
-        var miss = Math.Abs((growth / (DrainingShare * Math.Max(1, diskBytesPerSecond))) + 1);
-        var damping = next is { IsHarmNear: true, Urgency: > 1 } && wanted > 0 ? Math.Min(1, miss / 2) : 1;
+        var miss = (growth / (DrainingShare * Math.Max(1, diskBytesPerSecond))) + 1;
+        var damping = next.Urgency >= 1 && wanted > 1 ? Math.Min(1, miss / 2) : 1;
         var urgency = Approach(next.Urgency, wanted, damping * passed / UrgencySeconds);
         (Current, _last) = (next with { Urgency = urgency }, mark);
     }

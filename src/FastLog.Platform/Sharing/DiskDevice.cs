@@ -13,6 +13,9 @@ internal sealed class DiskDevice
     /// <summary>The shares of CommitLoad are means over about this time, so that advice does not come and go.</summary>
     private const double AdviceSeconds = 10;
 
+    /// <summary>All classes together get less of the device than this while they are held back.</summary>
+    private const double YieldingShareMin = 0.2;
+
     private static readonly BacklogKind[] Kinds = Enum.GetValues<BacklogKind>();
 
     private readonly Lock _lock = new();
@@ -121,6 +124,7 @@ internal sealed class DiskDevice
             {
                 _window.SlowSeconds += slowSeconds;
                 _window.SlowStepsCount++;
+                _window.HasFullRound |= isFull;
             }
         }
     }
@@ -290,9 +294,14 @@ internal sealed class DiskDevice
             _meter.Limit.Bytes)
         {
             SaturatedSeconds = _commitLoad.SaturatedSeconds + (isSaturated ? _window.Seconds : 0),
+            OverloadedSeconds = _commitLoad.OverloadedSeconds + (isSaturated && !HasRoomToGive() ? _window.Seconds : 0),
         };
         _window = default;
     }
+
+    // Background work beyond its small share gives way to producers, unless its urgency forbids that.
+    private bool HasRoomToGive() => _window.BackgroundBytes > YieldingShareMin * _window.MovedBytes
+        && !Array.Exists(_backlogs, static backlog => backlog.Urgency > 1);
 
     private void Replan()
     {

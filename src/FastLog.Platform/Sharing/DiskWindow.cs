@@ -15,6 +15,9 @@ internal struct DiskWindow
     public double SlowSeconds;
     public int SlowStepsCount;
 
+    /// <summary>Whether a round has had all the work that the plan allows it, however few bytes that were.</summary>
+    public bool HasFullRound;
+
     /// <summary>What the device took in this time: for these rounds, for earlier ones and for other work.</summary>
     public long MovedBytes;
 
@@ -66,7 +69,7 @@ internal struct DiskWindow
     /// is slow while little moves waits for something else.
     /// </summary>
     public readonly bool IsSaturated(PlannerScale scale) =>
-        MovedBytes > (long)SlowStepsCount * scale.SmallCommitBytesMax
+        (HasFullRound || MovedBytes > (long)SlowStepsCount * scale.SmallCommitBytesMax)
         && (SlowSeconds / Seconds) + (0.5 * BackgroundBytes / MovedBytes) > QueuedShareMin;
 
     /// <summary>The bytes that moved in a second, and the requests that such bytes were planned to take.</summary>

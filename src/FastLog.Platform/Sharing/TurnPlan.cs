@@ -53,7 +53,7 @@ internal readonly record struct TurnPlan
 
         // Small commits on another device wait behind no piece, so pieces may be large enough to leave no gaps.
         var allBytes = load.IsJournalApart ? Math.Sqrt(PieceBytes * _urgentBytes) : PieceBytes;
-        _sharedBytes = Math.Max(bytesMin, allBytes / Math.Max(1, busyCount));
+        _sharedBytes = Math.Max(PieceBytesMin, allBytes / Math.Max(1, busyCount));
         _queueSecondsMin = QueuedRounds * roundSeconds;
         _queueSecondsMax = QueueShare * latencyMsMax / 1000;
 

@@ -10,7 +10,7 @@ internal static class CatchUpPace
     public const int SpreadMsMax = 5_000;
 
     // The rest of the half is for the last syncs, and for a load that grows.
-    public const double FilledShareMax = 0.75;
+    private const double FilledShareMax = 0.75;
 
     // Logs that are synced together share the flushes of the device.
     private const int StepsMax = 256;

@@ -26,12 +26,6 @@ internal sealed class CatchUpQueue
         : first.IsTaken || DueCount(first, nowMs, filledShare) > first.TakenCount ? 0
         : Math.Max(1, (int)(first.AddedMs + CatchUpPace.DueMs(first.TakenCount, first.Logs.Length) - nowMs) + 1);
 
-    /// <summary>Since when a half of the journal waits that should be free by now; infinite for none.</summary>
-    public double OverdueSinceMs(double filledShare) =>
-        filledShare > CatchUpPace.FilledShareMax && _waiting.TryPeek(out var first) && first.IsPaced
-            ? first.AddedMs
-            : double.PositiveInfinity;
-
     /// <summary>Adds the due logs for one step to a list.</summary>
     /// <returns>The catch-up that is complete once that step is; null for none.</returns>
     public CatchUp? Take(double nowMs, double filledShare, List<IScheduledLog> logs, long bytesMax = long.MaxValue)

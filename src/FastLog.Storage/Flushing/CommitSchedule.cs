@@ -294,13 +294,8 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
         while (step.CatchUps.Count == 0 && step.Finishes is null && CatchUpInMs() == 0)
         {
             var pieceBytes = WriteOutBytes;
-            step.Finishes = _catchUps.Take(
-                NowMs, FilledShare, step.CatchUps, Math.Max(pieceBytes, _writeOuts.AllowedBytes));
-            foreach (var log in step.CatchUps)
-            {
-                _writeOuts.NoteSync(log);
-            }
-
+            var bytesMax = Math.Max(pieceBytes, _writeOuts.StepBytes);
+            step.Finishes = _catchUps.Take(NowMs, FilledShare, step.CatchUps, bytesMax);
             _writeOuts.Take(pieceBytes, step.CatchUps);
         }
     }
@@ -309,8 +304,11 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
     private void Measure()
     {
         var isBusy = _journalStepsCount > 0 || _hasSegmentStep || (HasCommits && _pauseEndMs is null);
-        var since = Math.Min(_forRounds.OldestSince, _catchUps.OverdueSinceMs(FilledShare) / 1000);
-        var workSeconds = _forRounds.LeftSeconds + (_journalStepsCount > 0 && !IsJournalApart ? _journalSeconds : 0);
-        device.Advance(isBusy && !_hasStopped, new CommitQueue(since, workSeconds));
+        var journalSeconds = _journalStepsCount > 0 && !IsJournalApart ? _journalSeconds : 0;
+
+        // Write-out that stays behind would fill the journal, and producers would then stall.
+        var owedBytes = _writeOuts.HasStep || !_catchUps.IsEmpty ? _writeOuts.AllowedBytes - _writeOuts.StepBytes : 0;
+        var workSeconds = _forRounds.LeftSeconds + journalSeconds + (_plan.RoundSeconds * owedBytes / WriteOutBytes);
+        device.Advance(isBusy && !_hasStopped, new CommitQueue(_forRounds.OldestSince, workSeconds));
     }
 }

@@ -13,13 +13,20 @@ internal sealed class WriteOutQueue
 
     /// <summary>So many rounds of the journal may pass while one step of the segments runs.</summary>
     private const int RoundsPerStepMax = 3;
+
+    /// <summary>Write-out that has fallen behind makes up for so many steps.</summary>
+    private const int OwedStepsMax = 4;
     private const int StepLogsMax = 32;
 
     private readonly Queue<IScheduledLog> _due = [];
     private readonly HashSet<IScheduledLog> _queued = [];
+    private long _stepBytesMax;
 
     /// <summary>What may be written out now. It is negative while write-out is ahead.</summary>
     public long AllowedBytes { get; private set; }
+
+    /// <summary>What one step may take of that.</summary>
+    public long StepBytes => Math.Min(AllowedBytes, _stepBytesMax);
 
     public bool HasStep => _due.Count > 0 && AllowedBytes >= 0;
 
@@ -30,7 +37,8 @@ internal sealed class WriteOutQueue
     /// <param name="isCatchUpDue">Whether catch-ups wait for the allowance, which must then not lapse.</param>
     public void NoteJournaled(List<IScheduledLog> logs, long sizeInBytes, int pieceBytes, bool isCatchUpDue = false)
     {
-        var keptBytesMax = _due.Count > 0 || isCatchUpDue ? RoundsPerStepMax * (pieceBytes + sizeInBytes) : pieceBytes;
+        _stepBytesMax = RoundsPerStepMax * (pieceBytes + sizeInBytes);
+        var keptBytesMax = _due.Count > 0 || isCatchUpDue ? OwedStepsMax * _stepBytesMax : pieceBytes;
         var aheadBytesMax = 2 * (pieceBytes + sizeInBytes);
         AllowedBytes = Math.Clamp(AllowedBytes, -aheadBytesMax, keptBytesMax) + (long)(AllowancePerByte * sizeInBytes);
         foreach (var log in logs)
@@ -46,9 +54,17 @@ internal sealed class WriteOutQueue
     public void NoteSync(IScheduledLog log) => AllowedBytes -= log.JournaledBytes;
 
     /// <summary>Adds the logs for one step to a list. One that a commit has synced since is left out.</summary>
+    /// <param name="pieceBytes">The size at which a log is due.</param>
+    /// <param name="step">It may have catch-ups already, which count against the allowance too.</param>
     public void Take(int pieceBytes, List<IScheduledLog> step)
     {
-        while (HasStep && step.Count < StepLogsMax)
+        var leftBytes = AllowedBytes - StepBytes;
+        foreach (var log in step)
+        {
+            NoteSync(log);
+        }
+
+        while (HasStep && AllowedBytes >= leftBytes && step.Count < StepLogsMax)
         {
             var log = _due.Dequeue();
             _queued.Remove(log);

@@ -50,8 +50,8 @@ public sealed class BacklogSweepTests
             var volume = shape();
             var offered = share * volume.BytesPerSecond;
 
-            // No tiny commit waits for a late consumer, so such a backlog has to fit beside the commits as they come.
-            var mayWait = kind != BacklogKind.Consumers || layout == Layout.JournalVolume;
+            // A late consumer must fit beside the commits as they come, unless a journal volume takes them.
+            var mayWait = kind != BacklogKind.Consumers || (layout == Layout.JournalVolume && batchBytes < 64_000);
             var inflow = SpareBytes(volume, offered, batchBytes, mayWait ? LongestWaitSeconds : 0);
             if (inflow <= 0)
             {

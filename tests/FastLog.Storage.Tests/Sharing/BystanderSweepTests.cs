@@ -57,6 +57,7 @@ public sealed class BystanderSweepTests
         Assert.InRange(outcome.ReadMegabytes, 48, 125);
         Assert.InRange(outcome.LatencyMs, 0, 100);
         Assert.True(FareWell(bystanders), $"{bystanders}");
+        Assert.InRange(directory.Device.CommitLoad.OverloadedSeconds, 0, 5);
     }
 
     [Theory]

@@ -322,6 +322,18 @@ public sealed class MeasuredLimitTests
     }
 
     [Fact]
+    public void A_slow_volume_counts_as_overloaded_although_its_rounds_have_few_bytes()
+    {
+        var directory = new ModelDirectory(new(4.8, 1_000)) { OfferedMegabytes = 6, InFlightBytes = 1_000_000 };
+        directory.Configure(new(20e6, 1_000));
+        directory.AddBystanders(scale: 0.1);
+
+        directory.Run(seconds: 40);
+
+        Assert.InRange(directory.Device.CommitLoad.OverloadedSeconds, 35, 40);
+    }
+
+    [Fact]
     public void A_device_on_which_commits_queue_only_for_moments_has_no_limit()
     {
         var directory = On(new(2_000, 100_000, latencyMs: 0.2), offered: 100);
