@@ -42,12 +42,14 @@ internal sealed class DiskSaturation
         // The measured limit follows a disk that degrades, so the usual rate is the best of this run.
         _bestRate = Math.Max(_bestRate, Math.Max(work.LearnedRate, RateOf(Within(OfLasting))));
         var usualRate = work.ConfiguredRate > 0 ? work.ConfiguredRate : _bestRate;
-        var rate = RateOf(Within(OfDegraded).Where(interval => interval.QueuedSeconds > 0));
+        var rate = RateOf(Within(OfDegraded).SkipWhile(IsCalm).Reverse().SkipWhile(IsCalm));
         var isDegraded = rate < DegradedShare * usualRate;
         _isFound = HasQueued(OfLasting)
             && (_isFound || HasQueued(OfOverloaded) || (isDegraded && HasQueued(OfDegraded)));
         return _isFound ? new Finding(rate, isDegraded ? usualRate : null, work.ConfiguredRate > 0) : null;
     }
+
+    private static bool IsCalm(Interval interval) => interval.QueuedSeconds <= 0;
 
     // A commit of several seconds reports its bytes and its time at once, when it ends.
     private static double RateOf(IEnumerable<Interval> intervals)

@@ -69,6 +69,18 @@ public sealed class DiskSaturationTests
     }
 
     [Fact]
+    public void Looks_in_which_no_commit_ends_count_for_the_rate()
+    {
+        for (var i = 0; i < 50; i++)
+        {
+            Run(1, megabytes: 0, queuedSeconds: 0);
+            Run(1, megabytes: 10, queuedSeconds: 1.7);
+        }
+
+        Assert.InRange(Assert.NotNull(Run(1, 0, 0)[0]).Rate, 5e6, 5.2e6);
+    }
+
+    [Fact]
     public void A_journal_volume_is_named_too() => Assert.Contains(
         "/data or its journal volume /journal",
         SaturationCheck.Of(default, "/data", "/journal").Reason,
