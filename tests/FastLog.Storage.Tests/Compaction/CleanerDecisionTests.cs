@@ -33,6 +33,10 @@ public sealed class CleanerDecisionTests
         Assert.True(Range(cleaned: 40).IsEmpty);
     }
 
+    [Fact]
+    public void The_smaller_the_dirty_part_the_more_bytes_move_for_each_of_its_own() =>
+        Assert.Equal((2, 8), (Range().MovedPerDirtyByte, Range(cleaned: 30).MovedPerDirtyByte));
+
     private static (long, long, long, long) Ends(CleanableRange range) =>
         (range.FirstDirtyOffset, range.EndOffset, range.CleanBytes, range.DirtyBytes);
 

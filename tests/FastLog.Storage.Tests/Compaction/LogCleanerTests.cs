@@ -1,3 +1,4 @@
+using FastLog.Storage.Cleaning;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage.Tests;
@@ -68,6 +69,24 @@ public sealed class LogCleanerTests
         Assert.Single(due, log => log.Compaction.IsDue);
         Assert.False(CleanNext(cleaner));
         Assert.DoesNotContain(due, log => log.Compaction.IsDue);
+    }
+
+    [Fact]
+    public void A_backlog_becomes_overdue_between_two_looks_and_ends_with_its_cleaning()
+    {
+        var config = _stand.Config with { MinCleanableDirtyRatio = 1, MaxCompactionLagMs = 60_000 };
+        PartitionLog[] logs = [Fill(_stand.Log, 3), Fill(Open("bounded", config), 3)];
+        using var cleaner = Cleaner();
+
+        Assert.True(CleanNext(cleaner));
+        Assert.False(CleanerBacklog.Of(logs).IsOverdue);
+
+        _stand.Clock.Advance(60_001);
+        Assert.True(CleanerBacklog.Of(logs).IsOverdue);
+
+        Assert.True(CleanNext(cleaner));
+        Assert.False(CleanNext(cleaner));
+        Assert.Equal(new CleanerBacklog(0, IsOverdue: false, MovedPerByte: 1), CleanerBacklog.Of(logs));
     }
 
     [Fact]
