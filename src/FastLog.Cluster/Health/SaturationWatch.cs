@@ -17,7 +17,7 @@ internal sealed class SaturationWatch(int nodeId, LogDirectory directory, Func<l
         var device = directory.Disk.Device;
         var work = new DeviceWork(device.MovedBytes, configuredRate(), device.Limit.Bytes);
         var journalFolder = directory.JournalFailure is null ? directory.JournalFolder : null;
-        return _saturation.Look(device.CommitLoad.SaturatedSeconds, work, device.Now) is { } finding
+        return _saturation.Look(device.CommitLoad.OverloadedSeconds, work, device.Now) is { } finding
             ? SaturationCheck.Of(finding, $"{directory.DirectoryPath} of node {nodeId}", journalFolder)
             : null;
     }
