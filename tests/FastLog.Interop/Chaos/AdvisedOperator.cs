@@ -36,9 +36,9 @@ internal sealed partial class AdvisedOperator(
     [GeneratedRegex("'fastlog (cluster skip-damage[^']* --execute)'")]
     private static partial Regex SkipAdvice();
 
-    // How full this machine's disk is says nothing of the cluster.
+    // How full or how busy this machine's disk is says nothing of the cluster.
     private async Task<List<Check>> FindComplaintsAsync() => (await RunAsync<Report>("cluster health --wait 2")).Checks
-        .FindAll(check => check.Status != "ok" && check.Name != "disk-space");
+        .FindAll(check => check.Status != "ok" && check.Name is not ("disk-space" or "disk-saturated"));
 
     private async Task FollowAsync(Check check)
     {
