@@ -25,11 +25,11 @@ internal sealed class NodeBacklogs(
                 ofConsumers += replica.Log.Late.BacklogBytesOf(BacklogKind.Consumers);
             }
 
-            var (uploads, compaction) = (tiering?.BacklogOn(disk) ?? default, cleaner.BacklogIn(directory));
+            var (uploads, dirty) = (tiering?.BacklogOn(disk) ?? default, cleaner.BacklogIn(directory));
             Note(directory, BacklogKind.Replicas, ofReplicas);
             Note(directory, BacklogKind.Followers, ofFollowers);
             Note(directory, BacklogKind.Uploads, uploads.SizeInBytes, uploads.IsAtBound);
-            Note(directory, BacklogKind.Compaction, compaction.SizeInBytes, compaction.IsOverdue);
+            Note(directory, BacklogKind.Compaction, dirty.SizeInBytes, dirty.IsOverdue, dirty.MovedPerByte);
             Note(directory, BacklogKind.Retention, directory.Space.OverdueBytes);
             Note(directory, BacklogKind.Consumers, ofConsumers);
             Note(directory, BacklogKind.Scrubbing, sizeInBytes: 0);
@@ -37,11 +37,12 @@ internal sealed class NodeBacklogs(
         }
     }
 
-    private void Note(LogDirectory directory, BacklogKind kind, long sizeInBytes, bool isAtBound = false)
+    private void Note(
+        LogDirectory directory, BacklogKind kind, long sizeInBytes, bool isAtBound = false, double movedPerByte = 1)
     {
         var (device, key) = (directory.Disk.Device, (directory, kind));
         var backlog = device.Backlogs[(int)kind] with { SizeInBytes = sizeInBytes };
         var harm = _harms[key] = _harms.GetValueOrDefault(key).After(backlog, isAtBound, directory.Space.LastMeasured);
-        device.NoteBacklog(kind, sizeInBytes, harm.IsNear);
+        device.NoteBacklog(kind, sizeInBytes, harm.IsNear, movedPerByte);
     }
 }

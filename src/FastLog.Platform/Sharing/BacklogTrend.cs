@@ -27,7 +27,7 @@ internal sealed class BacklogTrend(BacklogKind kind)
 
     /// <param name="sizeInBytes">The backlog now; 0 while the class has nothing that it could do.</param>
     /// <param name="busySeconds">For how long the class has had a piece at the disk, ever.</param>
-    /// <param name="diskBytesPerSecond">What the disk is known to do.</param>
+    /// <param name="diskBytesPerSecond">How fast the whole disk would work off this backlog.</param>
     /// <param name="now">The time.</param>
     /// <param name="isHarmNear">See <see cref="Backlog.IsHarmNear"/>.</param>
     public void Note(long sizeInBytes, double busySeconds, double diskBytesPerSecond, double now, bool isHarmNear)

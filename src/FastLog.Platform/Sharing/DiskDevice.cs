@@ -177,13 +177,14 @@ internal sealed class DiskDevice
     /// <param name="kind">The class.</param>
     /// <param name="sizeInBytes">Its backlog.</param>
     /// <param name="isHarmNear">See <see cref="Backlog.IsHarmNear"/>.</param>
-    public void NoteBacklog(BacklogKind kind, long sizeInBytes, bool isHarmNear)
+    /// <param name="movedPerByte">How many bytes the disk moves to take one off the backlog.</param>
+    public void NoteBacklog(BacklogKind kind, long sizeInBytes, bool isHarmNear, double movedPerByte = 1)
     {
         lock (_lock)
         {
             var (trend, now) = (_trends[(int)kind], Now);
             var rate = _meter.Limit.Bytes > 0 ? _meter.Limit.Bytes : _meter.BestBytes;
-            trend.Note(sizeInBytes, _turns[(int)kind].BusySeconds(now), rate, now, isHarmNear);
+            trend.Note(sizeInBytes, _turns[(int)kind].BusySeconds(now), rate / movedPerByte, now, isHarmNear);
             _backlogs[(int)kind] = trend.Current;
         }
     }
