@@ -12,10 +12,14 @@ internal sealed class DiskIntake(DiskExecutor disk, TimerWheel wheel, IntakeWind
 {
     private const int LookPeriodMs = 50;
 
+    /// <summary>By default a producer has given its request up after this time.</summary>
+    private const int LoanMsMax = 30_000;
+
     private readonly Lock _lock = new();
     private readonly FairShares _shares = new();
     private readonly LinkedList<DiskLoan> _loans = [];
     private bool _isScheduled;
+    private long _committedAtMs;
     private int _writtenOffCount;
 
     /// <summary>Whether the disk hangs and counts nothing: a connection that it held could not write to the others.
@@ -53,6 +57,7 @@ internal sealed class DiskIntake(DiskExecutor disk, TimerWheel wheel, IntakeWind
     {
         lock (_lock)
         {
+            _committedAtMs = isCommitted ? wheel.ElapsedMs() : _committedAtMs;
             window.CountCommitted(isCommitted ? loan.Bytes : 0);
             if (loan.Node.List is null)
             {
@@ -74,12 +79,14 @@ internal sealed class DiskIntake(DiskExecutor disk, TimerWheel wheel, IntakeWind
     /// <summary>Writes off what hangs, so that it holds no connection for good.</summary>
     internal override void OnDeadline()
     {
-        var hangingSinceMs = wheel.ElapsedMs() - DiskExecutor.HangingTime.TotalMilliseconds;
+        var (nowMs, hangingMs) = (wheel.ElapsedMs(), DiskExecutor.HangingTime.TotalMilliseconds);
         lock (_lock)
         {
-            while (_loans.First?.Value is { } oldest && oldest.OpenedAtMs <= hangingSinceMs)
+            // A disk that goes on committing has only a long queue, which a write-off would make longer.
+            var hangs = nowMs - _committedAtMs >= hangingMs;
+            while (_loans.First?.Value is { } oldest && nowMs - oldest.OpenedAtMs >= (hangs ? hangingMs : LoanMsMax))
             {
-                _isBypassed = hasOtherDisks;
+                _isBypassed |= hangs && hasOtherDisks;
                 _writtenOffCount++;
                 Repay(oldest);
             }

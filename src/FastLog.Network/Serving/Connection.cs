@@ -265,8 +265,9 @@ public sealed class Connection
                 LogLevel.Information,
                 null);
         }
-        else if (bytes != _sweptBytes)
+        else if (bytes != _sweptBytes || (Queue.IsMuted && Volatile.Read(ref _mute) is not { IsOn: true }))
         {
+            // A connection that waits for its share of a disk is soon read on, also if it has used acks=0 and left.
             _sweptBytes = bytes;
             _lastActive = _context.Time.GetTimestamp();
         }

@@ -77,6 +77,8 @@ internal sealed partial class ResponseQueue(Connection connection, RequestBytesB
     /// <summary>How many responses were sent or dropped.</summary>
     public long ReleasedCount => Volatile.Read(ref _releasedCount);
 
+    public bool IsMuted => Volatile.Read(ref _mutesCount) > 0;
+
     /// <summary>Whether the read loop waits here. It does not notice then that the peer closed the
     /// connection.</summary>
     public bool IsReaderWaiting
