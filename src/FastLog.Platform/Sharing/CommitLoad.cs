@@ -13,6 +13,7 @@ internal readonly record struct CommitLoad(
     /// <summary>For how long bytes have queued for the device since the directory was opened.</summary>
     public double SaturatedSeconds { get; init; }
 
-    /// <summary>The part of that time in which no background work was left to give way to producers.</summary>
+    /// <summary>The part of that time in which no background work was left to give way to producers, and the time in
+    /// which a journal volume did not keep up.</summary>
     public double OverloadedSeconds { get; init; }
 }

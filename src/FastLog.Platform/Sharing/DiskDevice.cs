@@ -16,6 +16,9 @@ internal sealed class DiskDevice
     /// <summary>All classes together get less of the device than this while they are held back.</summary>
     private const double YieldingShareMin = 0.2;
 
+    /// <summary>A journal volume whose steps take so long does not keep up.</summary>
+    private const double OverloadedStepSeconds = 0.05;
+
     private static readonly BacklogKind[] Kinds = Enum.GetValues<BacklogKind>();
 
     private readonly Lock _lock = new();
@@ -129,6 +132,19 @@ internal sealed class DiskDevice
         }
     }
 
+    /// <summary>The same for a journal on another device, which has no plan but can keep producers waiting too.
+    /// </summary>
+    public void NoteJournalVolumeStep(double began)
+    {
+        if (Now - began is >= OverloadedStepSeconds and var seconds)
+        {
+            lock (_lock)
+            {
+                _window.JournalVolumeSeconds += seconds;
+            }
+        }
+    }
+
     /// <summary>Lets time pass, and makes a new plan when the window is long enough.</summary>
     /// <param name="isBusy">Whether the flusher has work from now on; null if that has not changed.</param>
     /// <param name="queue">What waits in the flusher; null if that has not changed.</param>
@@ -143,7 +159,7 @@ internal sealed class DiskDevice
             _queue = queue ?? _queue;
 
             // The flusher ends a busy window between two steps, so that the window has the bytes of its own time.
-            if (_window.Seconds * 1000 >= _settings.Scale.WindowMs && (isBusy is not null || now >= _quietAt))
+            if (_window.Seconds * 1000 >= _settings.Scale.WindowMs && (isBusy is not null || !HasCommits))
             {
                 EndWindow();
             }
@@ -295,7 +311,9 @@ internal sealed class DiskDevice
             _meter.Limit.Bytes)
         {
             SaturatedSeconds = _commitLoad.SaturatedSeconds + (isSaturated ? _window.Seconds : 0),
-            OverloadedSeconds = _commitLoad.OverloadedSeconds + (isSaturated && !HasRoomToGive() ? _window.Seconds : 0),
+            OverloadedSeconds = _commitLoad.OverloadedSeconds + (isSaturated && !HasRoomToGive()
+                ? _window.Seconds
+                : Math.Min(_window.Seconds, _window.JournalVolumeSeconds)),
         };
         _window = default;
     }
@@ -306,8 +324,8 @@ internal sealed class DiskDevice
 
     private void Replan()
     {
-        _plan = DiskPlan.Of(
-            _meter.Limit, _load with { ProbeRequests = _meter.ProbeRequests }, _backlogs, _settings, _plan);
+        var load = _load with { ProbeRequests = _meter.ProbeRequests, RoundFactor = _meter.RoundFactor };
+        _plan = DiskPlan.Of(_meter.Limit, load, _backlogs, _settings, _plan);
         _cachedFrom = _plan.CachedFrom;
     }
 

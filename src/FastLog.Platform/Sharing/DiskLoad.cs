@@ -27,6 +27,12 @@ internal readonly record struct DiskLoad
     /// <summary>The requests that a probe of the limit leaves to the plan; null while none runs.</summary>
     public double? ProbeRequests { get; init; }
 
+    /// <summary>
+    /// How many times their usual length the rounds need to keep the device busy. A cloud volume makes up for the time
+    /// of a sync, but a local disk does not.
+    /// </summary>
+    public int RoundFactor { get; init; }
+
     /// <summary>Whether commits have queued for the device.</summary>
     public bool IsSaturated { get; init; }
 

@@ -110,7 +110,7 @@ internal readonly record struct DiskPlan
             WritesOnce = writesOnce,
             MovesCommits = movesCommits,
             AtOnceBytesMax = movesCommits ? scale.MovedCommitBytesMin - 1 : scale.SmallCommitBytesMax,
-            RoundSeconds = roundSeconds,
+            RoundSeconds = roundSeconds * Math.Max(1, load.RoundFactor),
             ForCommits = needs.LeftByBackground,
             CachedFrom = areRequestsScarce ? ChooseCached(needs, backlogs, settings)
                 : isRateHigh ? Readers.Expected : Readers.None,

@@ -15,6 +15,9 @@ internal struct DiskWindow
     public double SlowSeconds;
     public int SlowStepsCount;
 
+    /// <summary>For how long slow steps of a journal on another device ran.</summary>
+    public double JournalVolumeSeconds;
+
     /// <summary>Whether a round has had all the work that the plan allows it, however few bytes that were.</summary>
     public bool HasFullRound;
 

@@ -53,17 +53,28 @@ internal readonly record struct LimitEvidence
     /// <summary>Whether the plan had fewer requests than the limit, so that the journal asked for more bytes.</summary>
     public bool IsProbe { get; init; }
 
+    /// <summary>Whether a probe runs that can take further requests away.</summary>
+    public bool HasProbeNextStep { get; init; }
+
+    /// <summary>Whether rounds have left commits waiting, and are not yet as long as they may get.</summary>
+    public bool MayLengthenRounds { get; init; }
+
+    /// <summary>Whether rounds have been longer than usual for a while.</summary>
+    public bool MayShortenRounds { get; init; }
+
     /// <summary>The first row that matches decides.</summary>
     public LimitFinding Finding => this switch
     {
         { IsProbe: true, HasQueued: false, WroteOnce: false, ExceedsLimit: true } => LimitFinding.Recovered,
-        { IsProbe: true, HasQueued: false, IsPlanFull: true, HasWaitingBacklog: false } => LimitFinding.Unverified,
-        { IsProbe: true, HasRisen: true, WroteOnce: true } => LimitFinding.Unverified,
+        { HasProbeNextStep: true, HasQueued: false, HasWaitingBacklog: false } => LimitFinding.Unverified,
+        { HasProbeNextStep: true, HasRisen: true, WroteOnce: true } => LimitFinding.Unverified,
         { IsProbe: true } => LimitFinding.Confirmed,
         { HasQueued: true, FallsShort: true, WroteOnce: true, Limit.Bytes: > 0 } => LimitFinding.TooManyRequests,
+        { HasQueued: true, FallsShort: true, MayLengthenRounds: true, IsFilled: false } => LimitFinding.ShortRounds,
         { HasQueued: true, FallsShort: true, ShowsCap: true } => LimitFinding.ByteCap,
         { HasWaitingBacklog: true, IsFilled: true, Limit.Bytes: 0 } => LimitFinding.ByteCap,
         { IsUnverified: true, WroteOnce: true, HasWaitingBacklog: false, Limit.Bytes: > 0 } => LimitFinding.Unverified,
+        { MayShortenRounds: true } => LimitFinding.LongRounds,
         { ExceedsLimit: true } => LimitFinding.MoreBytes,
         { FallsShort: false, LacksRequests: true } => LimitFinding.SpareRequests,
         _ => LimitFinding.Nothing,
@@ -78,8 +89,6 @@ internal readonly record struct LimitEvidence
     private bool ExceedsLimit => Limit.Bytes > 0 && Least.Bytes > (1 + Noise) * Limit.Bytes;
 
     private bool HasRisen => Median.Bytes > (1 + Noise) * EarlierBytes;
-
-    private bool IsPlanFull => WroteOnce || LacksRequests;
 
     // Large commits that queue at the configured requests say nothing about the bytes.
     private bool ShowsCap => (IsFilled || Most.Bytes < SwingMax * Least.Bytes)

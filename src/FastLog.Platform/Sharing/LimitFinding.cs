@@ -15,6 +15,13 @@ internal enum LimitFinding
     /// <summary>Commits queue and the bytes fall short, while the plan spends requests to save bytes.</summary>
     TooManyRequests,
 
+    /// <summary>Large commits queue and the bytes fall short, so the device may stand idle between the rounds.
+    /// </summary>
+    ShortRounds,
+
+    /// <summary>Rounds were made longer some time ago, and the cause may have passed.</summary>
+    LongRounds,
+
     /// <summary>The device is full at a lower rate than the limit, and requests are not the cause.</summary>
     ByteCap,
 

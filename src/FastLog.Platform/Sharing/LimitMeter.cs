@@ -15,11 +15,8 @@ internal sealed class LimitMeter(PlannerScale scale)
     private const int WindowsCount = 3;
     private const int NotesMax = 64;
 
-    /// <summary>The requests rise by this factor up to where they last ran out.</summary>
-    private const double QuickGrowth = 1.2;
-
-    /// <summary>They rise by this factor beyond that, while commits queue anyway.</summary>
-    private const double SlowGrowth = 1.05;
+    /// <summary>Rounds grow to at most so many times their usual length.</summary>
+    private const int RoundFactorMax = 8;
 
     /// <summary>Each step of a probe leaves the plan this share of the requests that it has used.</summary>
     private const double ProbeShare = 0.8;
@@ -44,14 +41,16 @@ internal sealed class LimitMeter(PlannerScale scale)
     private double _assumedBytes;
     private double _confirmedBytes;
     private double _earlierBytes;
-
-    /// <summary>The rates at which the requests last ran out, the limit then, and when; null for never.</summary>
-    private (DiskLimit Rates, double LimitBytes, double At)? _ranOut;
+    private double _roundsChangedAt;
+    private RequestCeiling _ceiling;
 
     public DiskLimit Limit { get; private set; }
 
     /// <inheritdoc cref="DiskLoad.ProbeRequests"/>
     public double? ProbeRequests { get; private set; }
+
+    /// <inheritdoc cref="DiskLoad.RoundFactor"/>
+    public int RoundFactor { get; private set; } = 1;
 
     /// <inheritdoc cref="DiskLoad.BestBytes"/>
     public double BestBytes { get; private set; }
@@ -70,7 +69,7 @@ internal sealed class LimitMeter(PlannerScale scale)
     public void Assume(DiskLimit limit, DiskLimit configured)
     {
         (Limit, _configured, _assumedBytes, ProbeRequests) = (limit.WithGuess(), configured, limit.Bytes, null);
-        _ranOut = configured.Requests > 0 ? (limit, double.PositiveInfinity, _now) : null;
+        _ceiling = new(configured, double.PositiveInfinity, _now, IsConfirmed: configured.Requests > 0);
         (_queuedCount, _unjudgedCount) = (0, 0);
 
         // The last run may have ended in a dip, so what it has stored is soon verified.
@@ -94,10 +93,10 @@ internal sealed class LimitMeter(PlannerScale scale)
             return;
         }
 
-        var before = (Limit, ProbeRequests);
+        var before = (Limit, ProbeRequests, RoundFactor);
         (_unjudgedCount, _earlierBytes) = (0, evidence.Median.Bytes);
         Act(evidence);
-        if ((Limit, ProbeRequests) != before && evidence.Finding != LimitFinding.Nothing)
+        if ((Limit, ProbeRequests, RoundFactor) != before && evidence.Finding != LimitFinding.Nothing)
         {
             _ = _notes.Count == NotesMax ? _notes.Dequeue() : default;
             _notes.Enqueue(new LimitNote(_now, evidence, Limit));
@@ -131,6 +130,9 @@ internal sealed class LimitMeter(PlannerScale scale)
             LacksRequests = last.LacksRequests,
             IsUnverified = _now - _verifiedAt >= (isLowered ? LoweredSeconds : VerifiedSeconds),
             IsProbe = ProbeRequests is not null,
+            HasProbeNextStep = ProbeRequests > RequestsMin,
+            MayLengthenRounds = last.HasFullRound && RoundFactor < RoundFactorMax,
+            MayShortenRounds = RoundFactor > 1 && _now - _roundsChangedAt >= LoweredSeconds,
         };
     }
 
@@ -149,10 +151,18 @@ internal sealed class LimitMeter(PlannerScale scale)
                 _verifiedAt = _now - LoweredSeconds;
                 break;
             case LimitFinding.SpareRequests:
-                RaiseRequests(mayPass: seen.HasQueued && seen.MeetsLimit);
+                var mayPass = seen.MeetsLimit && _now - _ceiling.At >= LoweredSeconds;
+                Limit = Limit with { Requests = _ceiling.Raise(Limit, mayPass) };
                 break;
             case LimitFinding.TooManyRequests:
                 LowerRequests(seen);
+                break;
+            case LimitFinding.ShortRounds:
+                (RoundFactor, _roundsChangedAt) = (2 * RoundFactor, _now);
+                break;
+            case LimitFinding.LongRounds:
+                // Without a queue nobody needs the last bytes, and with one the rounds find their length step by step.
+                (RoundFactor, _roundsChangedAt) = (seen.HasQueued && !seen.IsFilled ? RoundFactor / 2 : 1, _now);
                 break;
             case LimitFinding.ByteCap:
                 SetCap(seen);
@@ -165,20 +175,13 @@ internal sealed class LimitMeter(PlannerScale scale)
                 (ProbeRequests, _verifiedAt, _confirmedBytes) = (null, _now, Limit.Bytes);
                 break;
             case LimitFinding.Recovered:
-                Assume(new(Math.Max(HighestBytes, RecoveredFactor * Limit.Bytes), _configured.Requests), _configured);
+                var bytes = Math.Max(HighestBytes, RecoveredFactor * Limit.Bytes);
+                Limit = new DiskLimit(bytes, _configured.Requests).WithGuess();
+                (ProbeRequests, _ceiling) = (null, default);
                 break;
         }
 
         Limit = Limit with { Requests = Math.Max(Limit.Requests, RequestsMin) };
-    }
-
-    private void RaiseRequests(bool mayPass)
-    {
-        // Where the requests ran out under a far lower limit says nothing about the device as it is now.
-        var ceiling = _ranOut is not var (rates, bytes, at) || Limit.Bytes > LimitEvidence.SwingMax * bytes
-            ? double.PositiveInfinity
-            : Math.Max(rates.Requests, Limit.Requests * (mayPass && _now - at >= LoweredSeconds ? SlowGrowth : 1));
-        Limit = Limit with { Requests = Math.Min(QuickGrowth * Limit.Requests, ceiling) };
     }
 
     // The requests get the blame first. If the bytes stay short, that repeats until the journal takes all commits.
@@ -186,7 +189,7 @@ internal sealed class LimitMeter(PlannerScale scale)
     {
         // A window within one long step has planned no requests, and so says nothing about them.
         var requests = seen.Most.Requests > 0 ? Math.Min(seen.Most.Requests, Limit.Requests) : Limit.Requests;
-        _ranOut = (seen.Most with { Requests = requests }, Limit.Bytes, _now);
+        _ceiling = _ceiling.After(seen.Most with { Requests = requests }, Limit.Bytes, _now);
         Limit = Limit with { Requests = requests * Math.Min(1, seen.Most.Bytes / Limit.Bytes) };
     }
 
@@ -198,7 +201,7 @@ internal sealed class LimitMeter(PlannerScale scale)
             : seen.Median.Bytes;
 
         // The requests were blamed wrongly if fewer of them move no more bytes.
-        _ranOut = (1 - LimitEvidence.Tolerance) * bytes < _ranOut?.Rates.Bytes ? null : _ranOut;
-        (Limit, _verifiedAt) = ((Limit with { Bytes = bytes }).WithGuess(), _now);
+        _ceiling = (1 - LimitEvidence.Tolerance) * bytes < _ceiling.Rates.Bytes ? default : _ceiling;
+        (Limit, RoundFactor, _verifiedAt) = ((Limit with { Bytes = bytes }).WithGuess(), 1, _now);
     }
 }

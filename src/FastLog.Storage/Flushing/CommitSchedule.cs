@@ -33,6 +33,7 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
     private bool _hasSegmentStep;
     private double? _pauseEndMs;
     private bool _hasStopped;
+    private bool _hasMetadataPassed;
     private DiskPlan _plan = device.Plan;
 
     public bool HasCommits => _logs.Count > 0;
@@ -170,6 +171,11 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
             _writeOuts.NoteJournaled(step.Commits, committedBytes, WriteOutBytes, isCatchUpDue: CatchUpInMs() == 0);
         }
 
+        if (step.IsJournal && IsJournalApart)
+        {
+            device.NoteJournalVolumeStep(step.BeganMs / 1000);
+        }
+
         // With the journal on another device, this one is too slow when write-out queues.
         if (IsJournalApart ? !step.IsJournal && (committedBytes > 0 || step.CatchUps.Count > 0) : committedBytes > 0)
         {
@@ -243,6 +249,14 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
     {
         step.Commits.AddRange(_metadata);
         _metadata.Clear();
+
+        // Metadata goes first and alone, but not twice in a row, or a busy controller would starve the other logs.
+        _hasMetadataPassed = !step.IsEmpty && !_forRounds.IsEmpty && !_hasMetadataPassed;
+        if (_hasMetadataPassed)
+        {
+            return;
+        }
+
         _forRounds.Take(_plan, _round);
         var split = new RoundSplit(_plan, options.PlannerScale, IsJournalApart);
         foreach (var commit in _round)

@@ -55,7 +55,7 @@ internal sealed class RoundQueue(PlannerScale scale)
         foreach (var commit in CollectionsMarshal.AsSpan(_waiting))
         {
             ref var left = ref commit.IsSmall ? ref forSmall : ref forLarge;
-            if (left > 0)
+            if (left > 0 || commit.Seconds == 0)
             {
                 left -= commit.Seconds;
                 round.Add(commit);
@@ -77,12 +77,18 @@ internal sealed class RoundQueue(PlannerScale scale)
         {
             commit.SizeInBytes = Math.Max(0, commit.Log.UncommittedBytes);
             commit.IsSmall = commit.MayUseJournal && commit.SizeInBytes <= scale.SmallCommitBytesMax;
-            commit.Seconds = plan.SecondsOf(commit.SizeInBytes, commit.IsSmall, commit.Log.IsCached, scale);
-            (commit.IsSmall ? ref smallSeconds : ref largeSeconds) += commit.Seconds;
 
-            // Large commits go in the order in which they would end if all shared the device evenly.
-            commit.Due = commit.Since
-                + (commit.IsSmall ? 0 : _waiting.Count * Math.Min(commit.Seconds, plan.RoundSeconds));
+            // A tiny commit that cannot use the journal gains nothing by waiting either, so each round takes it.
+            commit.Seconds = commit.SizeInBytes < scale.MovedCommitBytesMin
+                ? 0
+                : plan.SecondsOf(commit.SizeInBytes, commit.IsSmall, commit.Log.IsCached, scale);
+            (commit.IsSmall ? ref smallSeconds : ref largeSeconds) += commit.Seconds;
+        }
+
+        // Large commits go in about the order in which they would end if all shared the device evenly.
+        foreach (ref var commit in CollectionsMarshal.AsSpan(_waiting))
+        {
+            commit.Due = commit.Since + (commit.IsSmall ? 0 : Math.Min(_waiting.Count * commit.Seconds, largeSeconds));
         }
 
         return (smallSeconds, largeSeconds);

@@ -60,17 +60,31 @@ public sealed class CommitScheduleTests : IScheduledJournal
     }
 
     [Fact]
-    public void Metadata_and_a_log_that_has_rolled_take_their_segments_in_the_next_round()
+    public void Metadata_goes_first_and_alone_but_not_twice_in_a_row()
     {
         AddMany(16_000);
-        var rolled = Add(200, new(_device) { MayUseJournal = false });
         var metadata = Add(200, new(_device) { IsMetadata = true });
 
         var step = Begin();
-
         Assert.False(step.IsJournal);
-        Assert.Same(metadata, step.Commits[0]);
-        Assert.Contains(rolled, step.Commits);
+        Assert.Equal([metadata], step.Commits);
+
+        _schedule.Add(metadata);
+        _schedule.End(step, declined: [], committedBytes: 0);
+        Assert.True(Begin().Commits is [{ IsMetadata: true }, _, ..]);
+    }
+
+    [Fact]
+    public void Tiny_commits_that_may_not_use_the_journal_all_take_the_next_round_and_pass_no_large_one()
+    {
+        for (var i = 0; i < 1_000; i++)
+        {
+            Add(200, new(_device) { MayUseJournal = false });
+        }
+
+        Add(750_000);
+
+        Assert.True(Begin() is { IsJournal: false, Commits.Count: 1_001 });
     }
 
     [Fact]

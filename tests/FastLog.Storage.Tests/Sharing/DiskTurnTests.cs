@@ -102,7 +102,7 @@ public sealed class DiskTurnTests
     }
 
     [Fact]
-    public void A_dip_of_the_rate_does_not_at_once_bring_back_requests_that_have_cost_bytes()
+    public void A_dip_of_the_rate_does_not_at_once_bring_back_requests_that_have_twice_cost_bytes()
     {
         var meter = new LimitMeter(PlannerScale.Real);
         meter.Assume(_device.Limit, configured: default);
@@ -112,8 +112,12 @@ public sealed class DiskTurnTests
         journaled.AddJournaled(16_000);
         Assert.False(journaled.TryMove(16_000, isCached: false));
 
-        Saturate(journaled, megabytes: 100, windowsCount: 3);
-        Saturate(RoundThatWritesOnce(), megabytes: 50, windowsCount: 3);
+        for (var i = 0; i < 2; i++)
+        {
+            Saturate(journaled, megabytes: 100, windowsCount: 6);
+            Saturate(RoundThatWritesOnce(), megabytes: 50, windowsCount: 3);
+        }
+
         Saturate(journaled, megabytes: 75, windowsCount: 30);
         Saturate(journaled, megabytes: 100, windowsCount: 30);
 
@@ -140,7 +144,7 @@ public sealed class DiskTurnTests
     }
 
     [Fact]
-    public async Task While_commits_queue_on_a_full_disk_a_class_rests_after_each_piece()
+    public async Task While_commits_queue_on_a_full_disk_each_class_but_followers_rests_after_a_piece()
     {
         _device.CountBackground(100_000_000);
         _clock.Advance(200);
@@ -149,6 +153,8 @@ public sealed class DiskTurnTests
 
         var second = Ask(BacklogKind.Consumers);
         Assert.False(second.IsCompleted);
+        (await Ask(BacklogKind.Followers)).Dispose();
+        Assert.True(Ask(BacklogKind.Followers).IsCompleted);
 
         _clock.Advance(51);
         _device.Advance();

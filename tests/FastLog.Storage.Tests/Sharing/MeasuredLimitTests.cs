@@ -321,6 +321,44 @@ public sealed class MeasuredLimitTests
         Assert.InRange(load.DeviceBytesPerSecond, 120e6, 130e6);
     }
 
+    // Unbounded rounds take the 10 MB in two turns, which allows 185, 161 and 122 MB/s.
+    [Theory]
+    [InlineData(1, 165)]
+    [InlineData(3, 145)]
+    [InlineData(8, 110)]
+    public void Short_rounds_do_not_teach_a_low_limit_on_a_disk_with_slow_syncs(double latencyMs, int megabytesMin)
+    {
+        var directory = new ModelDirectory(new(200, 20_000, latencyMs) { BurstSeconds = 0 }, TestSeed.Value)
+        {
+            BatchBytes = 130_000,
+            InFlightBytes = 10_000_000,
+        };
+        directory.Run(seconds: 60);
+
+        Assert.InRange(directory.Run(seconds: 30).Megabytes, megabytesMin, 200);
+    }
+
+    [Fact]
+    public void A_probe_ends_although_the_load_neither_exceeds_the_limit_nor_queues()
+    {
+        var directory = On(new(250, 6_000), offered: 57);
+        directory.Device.Assume(Usual);
+
+        directory.Run(seconds: 30);
+
+        Assert.Contains(directory.Device.LimitNotes, note => note.Evidence.Finding == LimitFinding.Confirmed);
+    }
+
+    [Fact]
+    public void A_slow_journal_volume_counts_as_overloaded()
+    {
+        var directory = new ModelDirectory(new(125, 3_000)) { JournalVolume = new(5, 3_000) };
+
+        directory.Run(seconds: 40);
+
+        Assert.InRange(directory.Device.CommitLoad.OverloadedSeconds, 35, 40);
+    }
+
     [Fact]
     public void A_slow_volume_counts_as_overloaded_although_its_rounds_have_few_bytes()
     {
