@@ -27,6 +27,10 @@ internal readonly ref struct DiskAccess
     /// <summary>Whether the thread does work that no commit waits for.</summary>
     public static bool IsBackground => Current.Kind.IsBackground();
 
+    /// <summary>Whether the thread works for a disk that has commits, which its reads would delay.</summary>
+    public static bool IsBesideCommits =>
+        Current.Disk?.Device.HasCommits == true || Current.OtherDisk?.Device.HasCommits == true;
+
     /// <summary>The ticket of the work that this thread does for an executor, or null.</summary>
     public static QueueProgress.Ticket? Ticket => Current.Ticket;
 

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using FastLog.Platform;
 using FastLog.Records;
 using Microsoft.Win32.SafeHandles;
 
@@ -23,6 +24,9 @@ public sealed partial class PlaintextTransportLayer
 {
     /// <summary>Regions below this size are read.</summary>
     public const int SendfileBytesMin = 128 * 1024;
+
+    // The page cache is asked about all bytes of a call, and a socket seldom takes more at once.
+    private const int SendfileBytesMax = 2 * 1024 * 1024;
 
     private const int TryAgain = 11;
     private const int Interrupted = 4;
@@ -57,15 +61,16 @@ public sealed partial class PlaintextTransportLayer
         var left = region.SizeInBytes;
         while (left > 0)
         {
-            var isInMemory = CachedBytes.Cover(region.Handle, offset, left);
-            if (isInMemory && output.ExceedsTurn(left))
+            var step = Math.Min(left, SendfileBytesMax);
+            var isInMemory = CachedBytes.Cover(region.Handle, offset, step);
+            if (isInMemory && output.ExceedsTurn(step))
             {
                 await output.Yield;
             }
 
             var sent = isInMemory
-                ? SendPages(Socket.SafeHandle, region, offset, left)
-                : await output.OnDiskAsync(_sendFromDisk ??= SendFromDisk, region, offset, left).ConfigureAwait(false);
+                ? SendPages(Socket.SafeHandle, region, offset, step)
+                : await output.OnDiskAsync(_sendFromDisk ??= SendFromDisk, region, offset, step).ConfigureAwait(false);
             if (sent > 0)
             {
                 output.CountSent(sent);
@@ -95,6 +100,9 @@ public sealed partial class PlaintextTransportLayer
         }
 
         using var socket = new SafeFileHandle(descriptor, ownsHandle: true);
+
+        // Nothing is read ahead of a segment, so sendfile would fetch 64 KiB at a time.
+        FilePages.Request(region.Handle, offset, offset + left);
         return SendPages(socket, region, offset, left);
     }
 

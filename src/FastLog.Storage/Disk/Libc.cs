@@ -18,7 +18,6 @@ internal static unsafe partial class Libc
     public const int MayRead = 1;
     public const int Shared = 1;
     public const nint MapFailed = -1;
-    public const int NeededSoon = 3;
     public const int NotNeeded = 4;
     public const int HugePages = 14;
     public const uint StartWriting = 2;
@@ -26,7 +25,6 @@ internal static unsafe partial class Libc
     public const long Ext4 = 0xEF53;
     public const long Xfs = 0x58465342;
     public const long Tmpfs = 0x01021994;
-    public const int NoWait = 8;
     public const int SetStatusFlags = 4;
     public const int NoAccessTime = 0x40000;
 
@@ -86,9 +84,6 @@ internal static unsafe partial class Libc
 
     [LibraryImport("libc", EntryPoint = "pread", SetLastError = true)]
     public static partial nint Read(SafeFileHandle file, byte* bytes, nuint count, long position);
-
-    [LibraryImport("libc", EntryPoint = "preadv2", SetLastError = true)]
-    public static partial nint ReadWith(SafeFileHandle file, IoVector* vectors, int count, long position, int flags);
 
     // SEEK_END.
     public const int FromEnd = 2;

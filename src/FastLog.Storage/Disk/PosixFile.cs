@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using FastLog.Platform;
+using FastLog.Storage.Disk;
 using Microsoft.Win32.SafeHandles;
 
 namespace FastLog.Storage;
@@ -17,6 +19,8 @@ internal sealed unsafe class PosixFile(string path, SafeFileHandle handle) : IFi
     // A second descriptor of the file, made for the first direct write; invalid where there are none.
     private SafeFileHandle? _direct;
 
+    private ReadAheadWindow _window;
+
     public string Path => path;
 
     public SafeFileHandle? Handle => handle;
@@ -30,6 +34,18 @@ internal sealed unsafe class PosixFile(string path, SafeFileHandle handle) : IFi
         : throw new DiskException("lseek", path, Marshal.GetLastPInvokeError());
 
     public int Read(long position, Span<byte> buffer)
+    {
+        var (end, isBesideCommits) = (position + buffer.Length, DiskAccess.IsBesideCommits);
+        var ahead = _window.Next(position, end, isBesideCommits);
+        if (ahead.Start < ahead.End && (!isBesideCommits || Lacks(position, end)))
+            FilePages.Request(handle, ahead.Start, ahead.End);
+        return ReadRange(position, buffer);
+    }
+
+    private bool Lacks(long start, long end) =>
+        FilePages.ArePresent(handle, start, end) != true && MissingPages.FindFirst(handle, start, end) < end;
+
+    private int ReadRange(long position, Span<byte> buffer)
     {
         int total = 0;
         while (total < buffer.Length)
@@ -51,16 +67,12 @@ internal sealed unsafe class PosixFile(string path, SafeFileHandle handle) : IFi
 
     bool IFile.TryReadCached(long position, Span<byte> buffer, out int read)
     {
-        fixed (byte* start = buffer)
-        {
-            Libc.IoVector vector = new() { Base = start, Length = (nuint)buffer.Length };
-            read = (int)Libc.ReadWith(handle, &vector, 1, position, Libc.NoWait);
-        }
+        read = FilePages.ReadCached(handle, position, buffer);
 
         // tmpfs and some others cannot tell. Callers ask only for bytes that they expect in memory.
-        if (read < 0 && Marshal.GetLastPInvokeError() is Libc.OperationNotSupported or Libc.NoSuchCall)
+        if (read == FilePages.Unsupported)
         {
-            read = Read(position, buffer);
+            read = ReadRange(position, buffer);
         }
 
         return read == buffer.Length;

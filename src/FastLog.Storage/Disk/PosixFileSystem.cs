@@ -23,7 +23,10 @@ public sealed class PosixFileSystem : IFileSystem
             SecretFiles.Create(path);
         return Run("open", path, () =>
         {
-            SafeFileHandle handle = File.OpenHandle(path, fileMode, access, FileShare.ReadWrite | FileShare.Delete);
+            // One plain read would leave a mark in the page cache, from which the kernel reads ahead of every later
+            // reader, in any process. So each file has that switched off, and a ReadAheadWindow in its place.
+            SafeFileHandle handle = File.OpenHandle(
+                path, fileMode, access, FileShare.ReadWrite | FileShare.Delete, FileOptions.RandomAccess);
             KeepAccessTime(handle);
             return new PosixFile(path, handle);
         });

@@ -9,7 +9,7 @@ namespace FastLog.Storage;
 /// </summary>
 public sealed class BatchCursor : IDisposable
 {
-    /// <summary>What is read at once by default: as much as the kernel reads ahead.</summary>
+    /// <summary>What is read at once by default.</summary>
     internal const int ReadBytesMax = 128 * 1024;
 
     private readonly LogReader _reader;

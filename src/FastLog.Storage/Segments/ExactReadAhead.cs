@@ -5,8 +5,8 @@ using FastLog.Storage.Segments;
 namespace FastLog.Storage;
 
 /// <summary>
-/// Knows which bytes a read of old records touches, so that the kernel reads just those while commits share the
-/// device. The caller holds a reference to the segment's file, and the segment is ready.
+/// Knows which bytes a read of old records touches, so that the kernel reads them in a few large
+/// requests. The caller holds a reference to the segment's file, and the segment is ready.
 /// </summary>
 internal static class ExactReadAhead
 {
@@ -17,7 +17,7 @@ internal static class ExactReadAhead
     public static void Begin(in SegmentView view, long offset, int maxBytes)
     {
         var file = view.Segment.Log;
-        if (DiskAccess.IsBackground && file.Disk.Device.HasCommits && file.File.Handle is not null
+        if (DiskAccess.IsBackground && (maxBytes > 0 || file.Disk.Device.HasCommits) && file.File.Handle is not null
             && !SegmentReader.IsAtHand(view, offset, maxBytes))
         {
             var (start, end) = RangeOf(view, offset, Math.Min(maxBytes, UnboundedBytesMax));

@@ -96,12 +96,18 @@ internal sealed class PageLoad
     }
 
     // Pieces of equal size leave no short one at the end, which would cost a turn for a few bytes.
-    private int NextPieceBytes()
+    // They end where pages do, because one page too many would cost a second request.
+    internal static int PieceBytesAt(long position, long end, int bytesMax, int pageBytes)
     {
-        var (leftBytes, bytesMax) = (_endMax - _position, Device.PieceBytesOf(_kind));
-        var piecesCount = (leftBytes + bytesMax - 1) / bytesMax;
-        return (int)((leftBytes + piecesCount - 1) / piecesCount);
+        var (firstPage, pagesMax) = (position / pageBytes, Math.Max(1, bytesMax / pageBytes));
+        var leftPages = ((end + pageBytes - 1) / pageBytes) - firstPage;
+        var piecesCount = (leftPages + pagesMax - 1) / pagesMax;
+        var endPage = firstPage + ((leftPages + piecesCount - 1) / piecesCount);
+        return (int)(Math.Min(end, endPage * pageBytes) - position);
     }
+
+    private int NextPieceBytes() =>
+        PieceBytesAt(_position, _endMax, Device.PieceBytesOf(_kind), Environment.SystemPageSize);
 
     private void Load(int pieceBytes)
     {
