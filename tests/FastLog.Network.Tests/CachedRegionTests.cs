@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using FastLog.Network.Transport;
+using FastLog.Platform;
+using FastLog.Testing.Programs;
 
 namespace FastLog.Network.Tests;
 
@@ -13,6 +15,25 @@ public sealed class CachedRegionTests
         using var file = new TestFile(10_000);
         Assert.False(CachedBytes.Cover(file.Handle, 0, 10_001));
         Assert.Equal(0, CachedBytes.Read(file.Handle, 10_000, new byte[1]));
+    }
+
+    [Fact]
+    public void A_gap_in_the_page_cache_is_found_and_not_fetched()
+    {
+        const int SizeInBytes = 1_000_000;
+        using var folder = new ScratchDirectory();
+        var path = Path.Combine(folder.Path, "segment");
+        using var handle = File.OpenHandle(
+            path, FileMode.Create, FileAccess.ReadWrite, options: FileOptions.RandomAccess);
+        RandomAccess.SetLength(handle, SizeInBytes);
+        RandomAccess.Read(handle, new byte[1], 0);
+        RandomAccess.Read(handle, new byte[1], SizeInBytes - 1);
+        Needs.That(FilePages.ArePresent(handle, 0, 1) == true, "cachestat does not see the pages of this file system");
+
+        Assert.True(CachedBytes.Cover(handle, 0, 100));
+        Assert.False(CachedBytes.Cover(handle, 0, SizeInBytes));
+        Assert.Equal(0, CachedBytes.Read(handle, 500_000, new byte[1]));
+        Assert.False(FilePages.ArePresent(handle, 500_000, 500_001));
     }
 
     [Theory]
