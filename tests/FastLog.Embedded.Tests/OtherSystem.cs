@@ -23,7 +23,6 @@ public abstract class OtherSystem : IDisposable
             });
         }
 
-        PackagedLibrdkafka.UseIn(typeof(Confluent.Kafka.Library).Assembly);
         var culture = (CultureInfo)CultureInfo.InvariantCulture.Clone();
         (culture.NumberFormat.NegativeSign, culture.NumberFormat.NumberDecimalSeparator) = ("\u2212", ",");
         CultureInfo.DefaultThreadCurrentCulture = culture;

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Confluent.Kafka;
 
 namespace FastLog.LoadGen.Clients;
@@ -11,10 +10,6 @@ internal sealed class ConfluentClient : MeasuredClient, IDeserializer<int>
     private readonly IConsumer<Ignore, int> _bytes;
     private readonly IConsumer<string, string> _texts;
     private int _storedCount;
-
-    // The package's default build wants a libsasl2 that Debian lacks, and .NET would take the machine's old librdkafka.
-    static ConfluentClient() => NativeLibrary.SetDllImportResolver(typeof(Library).Assembly, (name, assembly, path) =>
-        NativeLibrary.TryLoad($"centos8-{name}", assembly, path, out var handle) ? handle : 0);
 
     public ConfluentClient(string servers)
     {

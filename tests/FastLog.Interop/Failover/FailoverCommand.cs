@@ -25,7 +25,6 @@ internal static class FailoverCommand
 
         // Ending librdkafka and waiting for programs holds threads, and a late timer would count as a stall.
         ThreadPool.SetMinThreads(workerThreads: 32, completionPortThreads: 1);
-        PackagedLibrdkafka.UseIn(typeof(Library).Assembly);
         Console.WriteLine($"{TestRunPaths.Server}, librdkafka {Library.VersionString}");
         var isWell = options.CalmTime is { } time
             ? await CalmRun.RunAsync(time, options)

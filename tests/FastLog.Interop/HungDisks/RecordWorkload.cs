@@ -27,7 +27,6 @@ internal sealed class RecordWorkload : IWorkload
         _load = new ClusterLoad(cluster, topic, DiskStand.Partitions);
         _producer = cluster.OpenProducer();
         _consumer = new Consumer(new ConsumerOptions { BootstrapServers = cluster.BootstrapServers });
-        PackagedLibrdkafka.UseIn(typeof(Librdkafka.Library).Assembly);
         Librdkafka.ProducerConfig config = new()
         {
             BootstrapServers = cluster.BootstrapServers,

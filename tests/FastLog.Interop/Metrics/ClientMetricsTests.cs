@@ -14,8 +14,6 @@ public sealed class ClientMetricsTests
 
     private readonly ConcurrentQueue<string> _log = [];
 
-    static ClientMetricsTests() => PackagedLibrdkafka.UseIn(typeof(Library).Assembly);
-
     [Fact]
     public async Task Without_a_subscription_librdkafka_logs_nothing()
     {

@@ -11,9 +11,10 @@ internal static unsafe partial class LibrdkafkaWorker
     private const int PollMs = 200;
     private const int CommitMs = 10_000;
 
+    static LibrdkafkaWorker() => PackagedLibrdkafka.UseIn(typeof(LibrdkafkaWorker).Assembly);
+
     public static void Run(string servers, QueueWorker worker)
     {
-        PackagedLibrdkafka.UseIn(typeof(LibrdkafkaWorker).Assembly);
         var consumer = Subscribe(servers);
         while (true)
         {
