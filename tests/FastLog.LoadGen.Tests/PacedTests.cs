@@ -2,6 +2,7 @@ using FastLog.Load.Measuring;
 using FastLog.LoadGen.Drivers.Paced;
 using FastLog.LoadGen.Reports;
 using FastLog.LoadGen.Results;
+using FastLog.LoadGen.Scenarios;
 using static FastLog.LoadGen.Results.KnownFigures;
 using static FastLog.LoadGen.Tests.Samples;
 
@@ -39,6 +40,52 @@ public sealed class PacedTests
         Assert.Contains(Own, Chart(At50("rates", Carried(Own, 50))));
 
         static string? Chart(params ScenarioResult[] results) => new ReportCharts(Whole(results), []).Draw()["p99.svg"];
+    }
+
+    [Fact]
+    public void Each_disturbance_has_bystanders_unless_they_are_left_out()
+    {
+        Assert.All(
+            Read("paced --cap 9").Scenarios,
+            one => Assert.Equal(one.Disturbance != Disturbance.None, one.HasBystanders));
+        Assert.DoesNotContain(
+            Read("paced --cap 9 --no-bystanders").Scenarios, one => one.HasBystanders || one.Goals.Count > 0);
+        Assert.Equal(9.4, Read("paced late --cap 250").Scenarios.Single().Goals[0].Bound, 6);
+    }
+
+    [Fact]
+    public void Each_bystander_is_judged_by_itself()
+    {
+        var sample = new Sample
+        {
+            [BystanderKind.FiveBatches(125).Rate] = 4.8,
+            [BystanderKind.Waiting.Rate] = 80,
+            [BystanderKind.Transactions.Rate] = 30,
+        };
+
+        Assert.Equal(
+            [Outcome.Reached, Outcome.NotReached, Outcome.Reached, Outcome.NotMeasured],
+            Whole(At50("late-cold", Row(Own, sample))).Verdicts.Select(verdict => verdict.Outcome));
+    }
+
+    [Fact]
+    public async Task A_waiting_client_counts_only_measured_steps_and_reports_a_failure()
+    {
+        var count = 0;
+        WaitingClient client = null!;
+        client = new(BystanderKind.Waiting, _ =>
+        {
+            if (++count == 3)
+            {
+                client.BeginMeasuring();
+            }
+
+            return count < 6 ? Task.CompletedTask : Task.FromException(new IOException());
+        });
+
+        await Assert.ThrowsAsync<IOException>(() => client.RunAsync(default, default));
+
+        Assert.Equal((3L, 3L), (client.StepsCount, client.Latency.Count));
     }
 
     private static ScenarioResult At50(string name, params CaseResult[] cases) =>

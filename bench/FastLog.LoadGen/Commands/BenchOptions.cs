@@ -46,13 +46,7 @@ internal sealed class BenchOptions
         CheckScopes(parsed, scenarios, names);
 
         var cap = parsed.GetValue<int?>("--cap") ?? Surroundings.VolumeMegabytesPerSecond() ?? 0;
-        if (suite == Suite.Paced)
-        {
-            var percents = parsed.GetValue<int[]>("--percent") ?? [];
-            Require(percents.All(percent => percent is > 0 and <= 1000), "--percent must be 1 to 1000");
-            Require(cap > 0, "give a --cap above 0, or run on --stand volume:MB_S:IOPS:LATENCY_MS");
-            scenarios = [.. scenarios.SelectMany(scenario => PacedScenarios.AtRates(scenario, cap, percents))];
-        }
+        scenarios = suite == Suite.Paced ? PacedVariantsOf(parsed, scenarios, cap) : scenarios;
 
         var words = parsed.Tokens.SkipWhile(token => token.Value == Command.Name).Select(token => $" {token.Value}");
         var command = $"./runbench.sh{(Suite.Tracked.Contains(suite) ? "" : $" --{suite.Name}")}{string.Concat(words)}";
@@ -68,7 +62,10 @@ internal sealed class BenchOptions
             PeerQueues = PeerOption.ParseQueues(Texts("--peer-queue")),
             PeerServers = [.. ServerKinds.Where(kind => parsed.GetValue<bool>($"--peer-{kind}"))],
             RdkafkaProgram = FullPath("--rdkafka-performance"),
-            Pace = new(cap, Time("--warmup-seconds", 0), Time("--lead-seconds", 0), Time("--behind-seconds", 1)),
+            Pace = new(cap, Time("--warmup-seconds", 0), Time("--lead-seconds", 0), Time("--behind-seconds", 1))
+            {
+                LateConsumersCount = parsed.GetValue<int>("--late-consumers"),
+            },
             MemoryFolder = FullPath("--memory-dir")!,
             Minio = FullPath("--minio")!,
             MoveGigabytes = parsed.GetValue<double>("--move-gigabytes"),
@@ -83,6 +80,16 @@ internal sealed class BenchOptions
         TimeSpan Time(string name, int least) => parsed.GetValue<int>(name) is var seconds && seconds >= least
             ? TimeSpan.FromSeconds(seconds)
             : throw new FormatException($"{name} must be at least {least}");
+    }
+
+    private static Scenario[] PacedVariantsOf(ParseResult parsed, IEnumerable<Scenario> scenarios, int cap)
+    {
+        var percents = parsed.GetValue<int[]>("--percent") ?? [];
+        Require(percents.All(percent => percent is > 0 and <= 1000), "--percent must be 1 to 1000");
+        Require(cap > 0, "give a --cap above 0, or run on --stand volume:MB_S:IOPS:LATENCY_MS");
+        var variants = scenarios.SelectMany(scenario => PacedScenarios.AtRates(scenario, cap, percents));
+        var isAlone = parsed.GetValue<bool>("--no-bystanders");
+        return [.. isAlone ? variants : variants.Select(scenario => PacedScenarios.WithBystanders(scenario, cap))];
     }
 
     private static Extent ExtentOf(ParseResult parsed, Suite suite)
@@ -116,6 +123,7 @@ internal sealed class BenchOptions
         var peers = plan.Peers.Concat(plan.PeerClusters).Concat(plan.PeerQueues).Select(peer => peer.Name);
         Require(!peers.Intersect(started, StringComparer.OrdinalIgnoreCase).Any(), "two peers have the same name");
         Require(plan.DataFolders.Count is 1 or 3, "give --node-dir twice: for the second node and for the third");
+        Require(plan.Pace.LateConsumersCount is > 0 and <= 32, "--late-consumers must be 1 to 32");
         Require(plan.MoveGigabytes > 0, "--move-gigabytes must be above 0");
         bool[] destinations = [plan.Extent.PublishedName is not null, plan.ReportFolder is not null, !plan.IsReported];
         Require(destinations.Count(given => given) < 2, "give only one of --publish, --report-dir and --no-report");
@@ -188,6 +196,10 @@ internal sealed class BenchOptions
         Add("--lead-seconds N", "Unmeasured load before a paced run.", IsPaced, 3);
         Add("--behind-seconds N", "How much load a late consumer or new replica has missed, and the lead of rolls.",
             one => IsPaced(one) && one.Disturbance != Disturbance.None, 25);
+        Add("--late-consumers N", "How many late consumers divide the partitions of each node.",
+            one => one.Disturbance is Disturbance.LateConsumer or Disturbance.LateColdConsumer, 1);
+        Add<bool>("--no-bystanders", "Leave out the four ordinary clients that run beside each disturbance.",
+            one => IsPaced(one) && one.Disturbance != Disturbance.None);
         Add("--move-gigabytes N", "Size of the partition that is moved. The disk needs up to twice as much.",
             one => one == PartitionMove.Scenario, 20.0);
     }

@@ -20,6 +20,8 @@ internal static class ReportTexts
         """
         - Latency runs from when a request was due to its acknowledgement, or to the end of the run. A rate is kept when
           98 % of the offer was acknowledged. `old records MB/s` is what the late consumer or the new replica got.
+        - Bystanders come on top of the offer, and their p99 is in ms. The producer with five batches in flight keeps a
+          schedule too. The others wait for each answer, time only that wait, and never make up for lost time.
         """;
 
     private const string OfAllLoads =

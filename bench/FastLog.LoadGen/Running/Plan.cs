@@ -40,4 +40,7 @@ internal sealed record Plan(string Command, Suite Suite, IReadOnlyList<Scenario>
 }
 
 /// <summary>What only paced loads are told.</summary>
-internal sealed record Pace(int CapMegabytesPerSecond, TimeSpan Warmup, TimeSpan Lead, TimeSpan Behind);
+internal sealed record Pace(int CapMegabytesPerSecond, TimeSpan Warmup, TimeSpan Lead, TimeSpan Behind)
+{
+    public int LateConsumersCount { get; init; } = 1;
+}

@@ -19,6 +19,9 @@ internal static class PacedScenarios
     private static readonly Figure[] Shown =
         [OfferedMegabytesPerSecond, MegabytesPerSecond, P50Ms, P99Ms, CatchUpRate, DiskReadRate, Seconds];
 
+    private static readonly Figure[] ShownWithBystanders =
+        [.. Shown, .. BystanderKind.All(cap: 0).SelectMany(kind => new[] { kind.Rate, kind.P99 })];
+
     public static IReadOnlyList<Scenario> All { get; } =
     [
         Row(Rates, 1, "one node"),
@@ -26,6 +29,7 @@ internal static class PacedScenarios
         Row("late-cold", 1, "a late consumer, cache dropped", Disturbance.LateColdConsumer),
         Row("rolls", 1, "rolls with retention", Disturbance.Retention),
         Row("replicated", 3, "three nodes"),
+        Row("replicated-late-cold", 3, "three nodes, a late consumer, cache dropped", Disturbance.LateColdConsumer),
         Row("rebuild", 3, "three nodes, a replica is rebuilt", Disturbance.RebuiltReplica),
     ];
 
@@ -34,6 +38,17 @@ internal static class PacedScenarios
         from percent in percents.Length > 0 ? percents : scenario.Name == Rates ? [8, 20, 40, 60, 80, 100] : [40]
         let rate = cap * percent / 100.0
         select scenario with { Title = $"{rate:0.##} MB/s, {scenario.Title}", Load = Usual with { Offered = rate } };
+
+    /// <summary>Adds the bystanders and their goals to a scenario that has a disturbance.</summary>
+    public static Scenario WithBystanders(Scenario scenario, int cap) => scenario.Disturbance == Disturbance.None
+        ? scenario
+        : scenario with
+        {
+            Title = $"{scenario.Title}, with bystanders",
+            HasBystanders = true,
+            Figures = ShownWithBystanders,
+            Goals = [.. BystanderKind.All(cap).Select(kind => kind.Goal)],
+        };
 
     private static Scenario Row(string name, int nodesCount, string title, Disturbance beside = Disturbance.None) =>
         new(name, title, Usual) { Cluster = new(nodesCount), Disturbance = beside, Figures = Shown, Compared = [] };

@@ -20,6 +20,10 @@ internal sealed record Scenario(string Name, string Title, LoadShape Load)
 
     public Disturbance Disturbance { get; init; }
 
+    /// <summary>Whether a client of each <see cref="BystanderKind"/> runs beside a paced load.</summary>
+    [JsonIgnore]
+    public bool HasBystanders { get; init; }
+
     /// <summary>The columns of its table.</summary>
     [JsonIgnore]
     public IReadOnlyList<Figure> Figures { get; init; } = Load.IsTimed ? OfTimedLoads : OfCountedLoads;

@@ -34,6 +34,8 @@ internal sealed class PacedDriver(LoadOrder order, Workbench bench)
         var rebuild = history is null
             ? null
             : await ReplicaRebuild.PrepareAsync(admin, order, history.Name, BacklogMegabytes, bench.Cancellation);
+        await using var bystanders = order.Scenario.HasBystanders ? new Bystanders(order, bench) : null;
+        await (bystanders?.PrepareAsync() ?? Task.CompletedTask);
 
         // A peer may have a volume of its own.
         new QuietDisk(SettleTimeMax, _logFolders).Settle();
@@ -43,6 +45,7 @@ internal sealed class PacedDriver(LoadOrder order, Workbench bench)
         {
             _clients.Add(load.StartReading(PacedLoad.ClientsPerLeader, ending.Token).Reading);
             _clients.Add(load.ProduceAsync(_offered, ending.Token));
+            _clients.AddRange(bystanders?.Start(ending.Token) ?? []);
             await RunForAsync(_disturbance == Disturbance.None || rebuild is not null ? _pace.Lead : _pace.Behind);
             if (_disturbance is Disturbance.LateColdConsumer or Disturbance.RebuiltReplica
                 && _logFolders.Sum(folder => PageCache.Drop(folder, history?.Name ?? order.Topic)) == 0)
@@ -50,7 +53,9 @@ internal sealed class PacedDriver(LoadOrder order, Workbench bench)
                 throw new BenchException("found no segments to drop from the cache: a peer needs its pid=N");
             }
 
+            bystanders?.BeginMeasuring();
             sample = await MeasureAsync(load, rebuild, ending.Token);
+            bystanders?.AddRates(sample);
         }
         finally
         {
@@ -58,6 +63,7 @@ internal sealed class PacedDriver(LoadOrder order, Workbench bench)
             await Task.WhenAll(_clients);
         }
 
+        bystanders?.AddLatencies(sample);
         return sample.With(LatencySummary.Of(load.Latency));
     }
 
@@ -84,7 +90,7 @@ internal sealed class PacedDriver(LoadOrder order, Workbench bench)
 
     private async Task<(bool? IsDone, double? Megabytes)> ReadLateAsync(PacedLoad load, CancellationToken ending)
     {
-        var (reading, tally) = load.StartReading(readersPerLeader: 1, ending);
+        var (reading, tally) = load.StartReading(_pace.LateConsumersCount, ending);
         _clients.Add(reading);
         var isDone = await UntilAsync(() => Task.FromResult(
             load.AcknowledgedMegabytes - load.MegabytesOf(tally) < _offered * Pause.TotalSeconds));

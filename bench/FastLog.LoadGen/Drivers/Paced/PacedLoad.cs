@@ -7,7 +7,8 @@ namespace FastLog.LoadGen.Drivers.Paced;
 
 /// <summary>The replayed requests of the scenario <c>usual</c> at a fixed rate, and their readers. Nothing is retried,
 /// so a change of leader ends it.</summary>
-internal sealed class PacedLoad(string topic, ReplayedProduce produce, IReadOnlyList<ReplayLeader> leaders)
+internal sealed class PacedLoad(
+    string topic, ReplayedProduce produce, IReadOnlyList<ReplayLeader> leaders, int requestBatches)
 {
     public const int PartitionsCount = 96;
     public const int ClientsPerLeader = 4;
@@ -29,20 +30,12 @@ internal sealed class PacedLoad(string topic, ReplayedProduce produce, IReadOnly
 
     public double AcknowledgedMegabytes => _lanes.Sum(lane => MegabytesOf(lane.Tally));
 
-    public static async Task<PacedLoad> PrepareAsync(string address, string topic, CancellationToken cancellation)
-    {
-        var target = new LoadTarget { BootstrapServers = address, Topic = topic, PartitionsCount = PartitionsCount };
-        var produce = new ReplayedProduce(topic, Requests);
-        var (leaders, _) = await ReplayLeader.FindAsync(target, produce, cancellation);
-        var load = new PacedLoad(topic, produce, leaders);
-        foreach (var leader in Enumerable.Repeat(leaders, ClientsPerLeader).SelectMany(all => all))
-        {
-            var producer = await ReplayedProducer.CreateAsync(target, leader, produce, cancellation);
-            load._lanes.Add((leader, producer, new(1)));
-        }
+    public static Task<PacedLoad> PrepareAsync(string address, string topic, CancellationToken cancellation) =>
+        PrepareAsync(address, topic, PartitionsCount, ClientsPerLeader, cancellation);
 
-        return load;
-    }
+    /// <summary>One producer for a topic of one partition, so with one batch in a request.</summary>
+    public static Task<PacedLoad> PrepareSingleAsync(string address, string topic, CancellationToken cancellation) =>
+        PrepareAsync(address, topic, partitionsCount: 1, clientsPerLeader: 1, cancellation);
 
     public double MegabytesOf(ReplayTally tally) => tally.RecordsCount * BytesPerRecord / 1e6;
 
@@ -73,10 +66,26 @@ internal sealed class PacedLoad(string topic, ReplayedProduce produce, IReadOnly
         }
     }
 
+    private static async Task<PacedLoad> PrepareAsync(
+        string address, string topic, int partitionsCount, int clientsPerLeader, CancellationToken cancellation)
+    {
+        var target = new LoadTarget { BootstrapServers = address, Topic = topic, PartitionsCount = partitionsCount };
+        var produce = new ReplayedProduce(topic, Requests);
+        var (leaders, _) = await ReplayLeader.FindAsync(target, produce, cancellation);
+        var load = new PacedLoad(topic, produce, leaders, Math.Min(RequestBatches, partitionsCount));
+        foreach (var leader in Enumerable.Repeat(leaders, clientsPerLeader).SelectMany(all => all))
+        {
+            var producer = await ReplayedProducer.CreateAsync(target, leader, produce, cancellation);
+            load._lanes.Add((leader, producer, new(1)));
+        }
+
+        return load;
+    }
+
     private void Produce(ConnectionSet connections, double megabytesPerSecond, CancellationToken ending)
     {
         PreciseSleep.Prepare();
-        var gapNs = (long)Math.Ceiling(RequestBatches * produce.Batch.Length * 1e3 / megabytesPerSecond);
+        var gapNs = (long)Math.Ceiling(requestBatches * produce.Batch.Length * 1e3 / megabytesPerSecond);
         var nowNs = MonotonicClock.NowNs;
         var lanes = _lanes
             .Select((lane, i) => (lane.Tally, new Timetable(nowNs + (i * gapNs), _lanes.Count * gapNs, Latency)))
@@ -87,7 +96,7 @@ internal sealed class PacedLoad(string topic, ReplayedProduce produce, IReadOnly
             foreach (var (tally, timetable) in lanes)
             {
                 timetable.Settle(tally.AnsweredCount, nowNs, Volatile.Read(ref _measuredFromNs));
-                tally.Quota = LoadQuota.Of(timetable.DueCountAt(nowNs) * RequestBatches * BatchRecords);
+                tally.Quota = LoadQuota.Of(timetable.DueCountAt(nowNs) * requestBatches * BatchRecords);
                 nextNs = Math.Min(nextNs, timetable.NextAfter(nowNs));
             }
 
