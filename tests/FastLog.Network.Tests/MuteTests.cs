@@ -53,6 +53,23 @@ public sealed class MuteTests
     }
 
     [Fact]
+    public async Task A_connection_that_waits_for_a_disk_is_not_idle()
+    {
+        var time = new ManualClock();
+        await using var host = new TestHost(new NetworkOptions { ConnectionsIdleMsMax = 10_000 }, time);
+        (var peer, var connection) = await host.ConnectServedAsync();
+        connection.Queue.Mute();
+        await peer.SendAsync(TestPeer.NumberedFrame(1));
+        await Until.True(() => connection.Queue.IsReaderWaiting, "the request waits");
+
+        time.Advance(100_000);
+        connection.Queue.Unmute();
+
+        Assert.Equal(1, TestPeer.NumberOf(await peer.ReadFrameAsync()));
+        peer.Dispose();
+    }
+
+    [Fact]
     public async Task A_long_request_that_has_begun_to_arrive_is_taken_and_holds_no_memory()
     {
         var time = new ManualClock();

@@ -308,7 +308,10 @@ internal sealed class FetchReads
         var bytesMax = Math.Min((int)Math.Max(limits.MaxBytes - _pass.Bytes, 0), read.Target.PartitionMaxBytes);
         bytesMax = read.IsThrottled ? Math.Min(bytesMax, ReplicationConfig.ThrottledFetchBytesMax) : bytesMax;
         var query = new ReadQuery(
-            partition, partition.LeaderEpoch, read.Target.FetchOffset, bytesMax, limits.Isolation, _pass.Bytes == 0);
+            partition, partition.LeaderEpoch, read.Target.FetchOffset, bytesMax, limits.Isolation, _pass.Bytes == 0)
+        {
+            FollowerId = limits.FollowerId,
+        };
         var mayAskDisk = _pass.Bytes == 0 || !(_pass.IsFull || cold.HasWaitedEnough(limits.DiskClass));
         read.State = cold.Read(query, limits.DiskClass, mayAskDisk, out read.Records);
         if (read.State == ReadState.Hanging && !partition.IsLeading)

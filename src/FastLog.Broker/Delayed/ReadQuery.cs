@@ -8,10 +8,15 @@ namespace FastLog.Broker.Delayed;
 internal readonly record struct ReadQuery(
     Partition Partition, int LeaderEpoch, long Offset, int BytesMax, ReadIsolation Isolation, bool AtLeastOneBatch)
 {
+    /// <summary>The follower that asks; negative for a consumer.</summary>
+    public int FollowerId { get; init; } = -1;
+
     public bool TryReadFromMemory(out LogRead records) =>
         Partition.TryReadFromMemory(Offset, BytesMax, Isolation, AtLeastOneBatch, out records);
 
-    public PageLoad? FindLoad(BacklogKind kind) => Partition.FindLoad(Offset, BytesMax, Isolation, kind);
+    /// <summary>A follower in the ISR takes no turns: producers wait for it, and it must not lose its place.</summary>
+    public PageLoad? FindLoad(BacklogKind kind) =>
+        Partition.IsInSync(FollowerId) ? null : Partition.FindLoad(Offset, BytesMax, Isolation, kind);
 
     public LogRead ReadFromDisk(bool sendsFromFiles) => sendsFromFiles
         ? Partition.Read(Offset, BytesMax, Isolation, AtLeastOneBatch)

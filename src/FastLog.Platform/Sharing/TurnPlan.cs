@@ -77,15 +77,9 @@ internal readonly record struct TurnPlan
     /// <param name="queuedSeconds">The length of the flusher's queue.</param>
     public bool HoldsBack(in Backlog backlog, double queuedSeconds)
     {
-        // A follower that waits for this disk may be in the ISR, and must not lose its place.
-        if (backlog.Kind == BacklogKind.Followers || ExcessOf(backlog) >= 1)
-        {
-            return false;
-        }
-
         var worth = backlog.IsHarmNear ? 1 : backlog.Kind == BacklogKind.Consumers ? _consumersWorth : 0;
         var secondsMax = Math.Max(_queueSecondsMin, worth * Math.Min(1, backlog.Urgency) * _queueSecondsMax);
-        return queuedSeconds > secondsMax * Math.Pow(UrgentFactor, ExcessOf(backlog));
+        return ExcessOf(backlog) < 1 && queuedSeconds > secondsMax * Math.Pow(UrgentFactor, ExcessOf(backlog));
     }
 
     /// <summary>For how long a class that is held back waits after it has begun a piece.</summary>

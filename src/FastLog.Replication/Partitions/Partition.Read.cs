@@ -165,6 +165,9 @@ public sealed partial class Partition
     /// <summary>The idempotent producers that the log knows.</summary>
     public IReadOnlyList<ActiveProducer> ActiveProducers() => Log.ActiveProducers();
 
+    /// <summary>Whether the metadata has a replica in the ISR.</summary>
+    internal bool IsInSync(int replicaId) => Replica.Image.Isr.Contains(replicaId);
+
     /// <summary>What a <see cref="Read"/> needs from the partition's disk, which must be the caller's; null for
     /// nothing that has to take turns.</summary>
     internal PageLoad? FindLoad(long offset, int bytesMax, ReadIsolation isolation, BacklogKind kind) =>

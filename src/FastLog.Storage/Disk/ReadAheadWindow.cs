@@ -30,7 +30,9 @@ internal struct ReadAheadWindow
     /// cache, because a reader that loads its bytes in turns must get nothing outside of them.</param>
     public (long Start, long End) Next(long start, long end, bool isBesideCommits)
     {
-        var isWalking = start >= _walkStart && start >= _readEnd - BytesMax && start <= _readEnd + GapBytesMax;
+        // A read of one byte only waits for a piece that its caller has requested.
+        var isWalking = end - start > 1
+            && start >= _walkStart && start >= _readEnd - BytesMax && start <= _readEnd + GapBytesMax;
         if (!isWalking)
         {
             // The kernel would fetch a long read with one request after the other.

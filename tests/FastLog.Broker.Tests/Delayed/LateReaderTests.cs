@@ -1,3 +1,4 @@
+using FastLog.Broker.Delayed;
 using FastLog.Broker.Tests.Harness;
 using FastLog.Platform;
 using FastLog.Platform.Sharing;
@@ -74,6 +75,27 @@ public sealed class LateReaderTests : IAsyncLifetime
             Assert.Equal(cold.SizeInBytes, answer.Only().Records.SizeInBytes);
             one.Dispose();
         }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Only_a_replica_outside_of_the_ISR_takes_turns(bool isInSync)
+    {
+        using var client = _broker.Connect();
+        client.CreateTopic("new", 1);
+        client.Produce("new", _batch, 0);
+        var partition = _broker.Server.Replicas.Find("cold", 0)!;
+        await DropFromPageCacheAsync(partition.Log);
+        var query = new ReadQuery(partition, 0, Offset: 0, int.MaxValue, Isolation: default, AtLeastOneBatch: true)
+        {
+            FollowerId = isInSync ? 1 : 2,
+        };
+
+        var load = await partition.Disk.RunAsync(DiskClass.Replica, () => query.FindLoad(BacklogKind.Followers));
+        await (load?.RunAsync(DiskClass.Replica, isWanted: () => false) ?? Task.CompletedTask);
+
+        Assert.Equal(isInSync, load is null);
     }
 
     private static FetchRequest Fetch(string topic) => RecordRequests.Fetch(maxWaitMs: 3_600_000).From(topic, 0);

@@ -75,7 +75,8 @@ public sealed class BacklogSweepTests
             directory.Run(seconds: 20);
             var sizes = Array.ConvertAll(backlogs, backlog => backlog.SizeInBytes);
 
-            var outcome = directory.Run(seconds: 15);
+            // Two backlogs gain on each other in turns.
+            var outcome = directory.Run(seconds: 15 * kinds.Length);
             if (backlogs.Where((backlog, i) => backlog.SizeInBytes >= sizes[i]).Any()
                 || outcome.Megabytes < 0.98 * offered / 1e6)
             {

@@ -144,7 +144,7 @@ public sealed class DiskTurnTests
     }
 
     [Fact]
-    public async Task While_commits_queue_on_a_full_disk_each_class_but_followers_rests_after_a_piece()
+    public async Task While_commits_queue_on_a_full_disk_a_class_rests_after_each_piece()
     {
         _device.CountBackground(100_000_000);
         _clock.Advance(200);
@@ -153,8 +153,6 @@ public sealed class DiskTurnTests
 
         var second = Ask(BacklogKind.Consumers);
         Assert.False(second.IsCompleted);
-        (await Ask(BacklogKind.Followers)).Dispose();
-        Assert.True(Ask(BacklogKind.Followers).IsCompleted);
 
         _clock.Advance(51);
         _device.Advance();
