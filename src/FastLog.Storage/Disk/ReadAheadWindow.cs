@@ -12,7 +12,7 @@ internal struct ReadAheadWindow
     public const int BytesMax = 4 * 1024 * 1024;
 
     /// <summary>What a walk that takes no turns may put in front of a commit.</summary>
-    public const int BesideCommitsBytesMax = 2 * FilePages.RequestBytes;
+    public const int BesideCommitsBytesMax = 4 * FilePages.RequestBytes;
 
     private const int BytesMin = 16 * 1024;
 

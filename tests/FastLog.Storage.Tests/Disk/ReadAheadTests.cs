@@ -43,7 +43,7 @@ public sealed class ReadAheadTests : IDisposable
     [Theory]
     [InlineData(false, 8, 24)]
     [InlineData(true, 8, 8)]
-    [InlineData(true, 9, 16)]
+    [InlineData(true, 9, 24)]
     public async Task Beside_commits_a_walk_reads_ahead_only_after_a_miss(bool hasCommits, int read, int present)
     {
         using var file = ColdFile();
