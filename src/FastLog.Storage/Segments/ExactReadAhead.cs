@@ -38,7 +38,10 @@ internal static class ExactReadAhead
         const int BlockBytes = VerifiedBytes.BlockBytes;
         var (segment, index) = (view.Segment, view.Segment.Index);
         long start = segment.Contains(offset) ? index.PositionAtOrBefore(offset) : 0;
-        var runEnd = Math.Max(start + maxBytes, index.BatchStartAfter(start) ?? view.SizeInBytes);
+
+        // An entry of the index names the last offset of its batch, so the run may begin only at the next entry.
+        long runStart = index.BatchStartAfter(start) ?? view.SizeInBytes;
+        var runEnd = Math.Max(runStart + maxBytes, index.BatchStartAfter(runStart) ?? view.SizeInBytes);
         var checkedEnd = index.BatchStartAfter(runEnd + BlockBytes) ?? view.SizeInBytes;
         return (Math.Max(0, start - (2 * BlockBytes)), Math.Min(checkedEnd + (long)BlockBytes, view.SizeInBytes));
     }

@@ -18,10 +18,10 @@ namespace FastLog.Broker.Tests.Delayed;
 public sealed class LateReaderTests : IAsyncLifetime
 {
     private const short Version = 12;
-    private const int BatchesCount = 5;
+    private const int BatchesCount = 9;
 
     private readonly ScratchDirectory _data = new();
-    private readonly byte[] _batch = TestBatch.Of(new string('x', 100_000));
+    private readonly byte[] _batch = TestBatch.Of(new string('x', 50_000), new string('y', 50_000));
     private TestBroker _broker = null!;
 
     public async ValueTask InitializeAsync()
@@ -96,6 +96,29 @@ public sealed class LateReaderTests : IAsyncLifetime
         await (load?.RunAsync(DiskClass.Replica, isWanted: () => false) ?? Task.CompletedTask);
 
         Assert.Equal(isInSync, load is null);
+    }
+
+    [Fact]
+    public async Task A_read_fetches_nothing_beyond_what_its_turns_have_loaded()
+    {
+        using var client = _broker.Connect();
+        client.CreateTopic("new", 1);
+        client.Produce("new", _batch, 0);
+        var partition = _broker.Server.Replicas.Find("cold", 0)!;
+        await DropFromPageCacheAsync(partition.Log);
+        var query = new ReadQuery(partition, 0, Offset: 4, 2 * _batch.Length, default, AtLeastOneBatch: true);
+
+        var readBytes = await PageLoad.RunBeforeAsync(
+            partition.Disk, DiskClass.Consumer, () => query.FindLoad(BacklogKind.Consumers), () =>
+            {
+                var before = ThreadReads.Bytes;
+                var read = query.ReadFromDisk(sendsFromFiles: true);
+                Assert.Equal(2 * _batch.Length, read.SizeInBytes);
+                read.Release();
+                return ThreadReads.Bytes - before;
+            });
+
+        Assert.Equal(0, readBytes);
     }
 
     private static FetchRequest Fetch(string topic) => RecordRequests.Fetch(maxWaitMs: 3_600_000).From(topic, 0);
