@@ -7,6 +7,9 @@ namespace FastLog.Storage;
 /// own sync is sure to tell of its failure.</content>
 public sealed partial class LogDirectory
 {
+    /// <summary>The time that the disk may need for the small files of one sync, while it has commits.</summary>
+    private const double StagedSecondsMax = 0.01;
+
     private readonly Lock _stagingLock = new();
 
     // Found after an unclean stop, synced since, and not touched yet.
@@ -51,16 +54,23 @@ public sealed partial class LogDirectory
                 return;
             }
 
-            var tables = logs.Select(log => UnlessRefused(() => log.StageEpochs(this))).OfType<StagedEpochs>().ToList();
-            if (!TrySyncAll())
+            // Each table is a request of its own, and commits wait behind all that one sync sends to the disk.
+            var requests = Disk.Device.HasCommits ? Disk.Device.Limit.Requests : 0;
+            var countMax = requests > 0 ? Math.Max(SyncAllLogsMin, (int)(requests * StagedSecondsMax)) : logs.Count;
+            foreach (var some in logs.Chunk(countMax))
             {
-                return;
-            }
+                var tables = some.Select(log => UnlessRefused(() => log.StageEpochs(this))).OfType<StagedEpochs>()
+                    .ToList();
+                if (!TrySyncAll())
+                {
+                    return;
+                }
 
-            tables.RemoveAll(table => !UnlessRefused(() => table.Log.TryPlaceEpochs(table)));
-            if (TrySyncAll())
-            {
-                tables.ForEach(table => table.Log.CountEpochsStored(table));
+                tables.RemoveAll(table => !UnlessRefused(() => table.Log.TryPlaceEpochs(table)));
+                if (TrySyncAll())
+                {
+                    tables.ForEach(table => table.Log.CountEpochsStored(table));
+                }
             }
         }
 
