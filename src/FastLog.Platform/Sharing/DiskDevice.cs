@@ -186,6 +186,9 @@ internal sealed class DiskDevice
         lock (_lock)
         {
             _window.CopiedBytes += bytes;
+
+            // An answer has more bytes than its turn has asked for.
+            _owedAt[(int)BacklogKind.Replicas] = Now + _plan.Turns.RestSecondsAfter(bytes);
         }
     }
 

@@ -10,6 +10,9 @@ internal readonly record struct DiskPlan
     /// <summary>A device whose bytes are used beyond this share counts as full.</summary>
     private const double FullShare = 0.9;
 
+    /// <summary>Background work that has a piece at the device for less of the time is of no account.</summary>
+    private const double BusyShareMin = 0.1;
+
     /// <summary>Too many requests cost three times as much rate as too few, so the plan stays below the cap.</summary>
     private const double RequestsShare = 0.92;
 
@@ -88,9 +91,11 @@ internal readonly record struct DiskPlan
         var usable = Usable(limit, scale);
         var needs = new Needs(Usable(new(limit.Bytes, load.ProbeRequests ?? limit.Requests), scale), load, scale);
 
-        // A device that queues takes fewer records, which must not pass for a load that fits again.
-        var isFull = limit.Bytes > 0 && (isAnyUrgent || (before.WritesOnce && load.IsSaturated)
-            || (needs.WithJournal + needs.Background).ShareOf(needs.Limit) > FullShare);
+        // A device that queues takes fewer records, and background work comes in bursts. Neither must pass for a load
+        // that fits again, because the way back from the journal costs a write-out of every log.
+        var staysFull = before.WritesOnce && (load.IsSaturated || busyCount > BusyShareMin);
+        var isFull = limit.Bytes > 0
+            && (isAnyUrgent || staysFull || (needs.WithJournal + needs.Background).ShareOf(needs.Limit) > FullShare);
         var writesOnce = isFull && !load.IsJournalApart;
         var movesCommits = writesOnce && needs.Gain > (isAnyUrgent ? GainMin / 5 : GainMin);
         var isRateHigh = load.RecordBytes

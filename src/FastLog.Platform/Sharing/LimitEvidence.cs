@@ -13,8 +13,8 @@ internal readonly record struct LimitEvidence
     /// <summary>The rate of a steady load differs by less than this share from one finding to the next.</summary>
     private const double Noise = 0.02;
 
-    /// <summary>Requests are only estimated, so this share of <c>log.disk.iops</c> counts as all of them.</summary>
-    private const double ConfiguredRequestsShare = 0.83;
+    /// <summary>Requests are only estimated, so this share of a cap counts as all of them.</summary>
+    private const double UsedRequestsShare = 0.8;
 
     /// <summary>The limit before these windows.</summary>
     public DiskLimit Limit { get; init; }
@@ -76,7 +76,7 @@ internal readonly record struct LimitEvidence
         { IsUnverified: true, WroteOnce: true, HasWaitingBacklog: false, Limit.Bytes: > 0 } => LimitFinding.Unverified,
         { MayShortenRounds: true } => LimitFinding.LongRounds,
         { ExceedsLimit: true } => LimitFinding.MoreBytes,
-        { FallsShort: false, LacksRequests: true } => LimitFinding.SpareRequests,
+        { FallsShort: false, LacksRequests: true, UsesRequests: true } => LimitFinding.SpareRequests,
         _ => LimitFinding.Nothing,
     };
 
@@ -88,9 +88,12 @@ internal readonly record struct LimitEvidence
 
     private bool ExceedsLimit => Limit.Bytes > 0 && Least.Bytes > (1 + Noise) * Limit.Bytes;
 
+    // Requests that the plan has not yet used prove nothing. A plan that moves no commit has too few to begin.
+    private bool UsesRequests => !WroteOnce || Median.Requests >= UsedRequestsShare * Limit.Requests;
+
     private bool HasRisen => Median.Bytes > (1 + Noise) * EarlierBytes;
 
     // Large commits that queue at the configured requests say nothing about the bytes.
     private bool ShowsCap => (IsFilled || Most.Bytes < SwingMax * Least.Bytes)
-        && !(Configured.Requests > 0 && Most.Requests >= ConfiguredRequestsShare * Configured.Requests);
+        && !(Configured.Requests > 0 && Most.Requests >= UsedRequestsShare * Configured.Requests);
 }

@@ -124,14 +124,15 @@ internal sealed class LimitMeter(PlannerScale scale)
             Most = most,
             EarlierBytes = _queuedCount == WindowsCount ? _earlierBytes : null,
             HasQueued = _queuedCount > 0,
-            IsFilled = last.BackgroundBytes > LimitEvidence.Tolerance * last.MovedBytes && !last.LacksCores,
+            IsFilled = last.BackgroundBytes + last.CopiedBytes > LimitEvidence.Tolerance * last.MovedBytes
+                && !last.LacksCores,
             HasWaitingBacklog = last.HasWaitingBacklog,
             WroteOnce = last.WroteOnce,
             LacksRequests = last.LacksRequests,
             IsUnverified = _now - _verifiedAt >= (isLowered ? LoweredSeconds : VerifiedSeconds),
             IsProbe = ProbeRequests is not null,
             HasProbeNextStep = ProbeRequests > RequestsMin,
-            MayLengthenRounds = last.HasFullRound && RoundFactor < RoundFactorMax,
+            MayLengthenRounds = last.HasFullRound && Limit.Bytes > 0 && RoundFactor < RoundFactorMax,
             MayShortenRounds = RoundFactor > 1 && _now - _roundsChangedAt >= LoweredSeconds,
         };
     }
@@ -190,7 +191,7 @@ internal sealed class LimitMeter(PlannerScale scale)
         // A window within one long step has planned no requests, and so says nothing about them.
         var requests = seen.Most.Requests > 0 ? Math.Min(seen.Most.Requests, Limit.Requests) : Limit.Requests;
         _ceiling = _ceiling.After(seen.Most with { Requests = requests }, Limit.Bytes, _now);
-        Limit = Limit with { Requests = requests * Math.Min(1, seen.Most.Bytes / Limit.Bytes) };
+        Limit = Limit with { Requests = Math.Min(requests, Limit.Requests * seen.Most.Bytes / Limit.Bytes) };
     }
 
     private void SetCap(in LimitEvidence seen)

@@ -8,6 +8,10 @@ internal readonly record struct TurnPlan
     /// <summary>The time that the device needs for a piece, if its latency is short.</summary>
     public const double PieceSeconds = 0.002;
 
+    /// <summary>The pieces of a backlog that drains slowly grow by this share, so that small commits queue and grow.
+    /// </summary>
+    private const double PressingShare = 0.5;
+
     /// <summary>The most urgent class gets so many times that piece, and commits may queue so much longer.</summary>
     private const double UrgentFactor = 32;
 
@@ -32,6 +36,7 @@ internal readonly record struct TurnPlan
     private const int PieceBytesMax = 8 * 1024 * 1024;
 
     private readonly double _bytesPerSecond;
+    private readonly double _bytesMin;
     private readonly double _sharedBytes;
     private readonly double _urgentBytes;
     private readonly double _queueSecondsMin;
@@ -52,8 +57,9 @@ internal readonly record struct TurnPlan
         _urgentBytes = Math.Max(PieceBytes, UrgentFactor * PieceSeconds * _bytesPerSecond);
 
         // Small commits on another device wait behind no piece, so pieces may be large enough to leave no gaps.
-        var allBytes = load.IsJournalApart ? Math.Sqrt(PieceBytes * _urgentBytes) : PieceBytes;
-        _sharedBytes = Math.Max(PieceBytesMin, allBytes / Math.Max(1, busyCount));
+        var allBytes = load.IsJournalApart ? Math.Sqrt(PieceBytes * _urgentBytes) : pieceBytes;
+        _sharedBytes = allBytes / Math.Max(1, busyCount);
+        _bytesMin = Math.Max(PieceBytesMin, bytesMin / Math.Max(1, busyCount));
         _queueSecondsMin = QueuedRounds * roundSeconds;
         _queueSecondsMax = QueueShare * latencyMsMax / 1000;
 
@@ -68,24 +74,30 @@ internal readonly record struct TurnPlan
     /// <summary>The bytes that a class may have in flight, which is also the size of its largest piece.</summary>
     /// <param name="backlog">The backlog of that class.</param>
     /// <param name="hasCommits">Whether the device makes commits. Otherwise there is nothing to protect.</param>
-    public int InFlightBytesOf(in Backlog backlog, bool hasCommits) => hasCommits
-        ? (int)Math.Min(_sharedBytes * Math.Pow(_urgentBytes / _sharedBytes, ExcessOf(backlog)), PieceBytesMax)
-        : PieceBytesMax;
+    public int InFlightBytesOf(in Backlog backlog, bool hasCommits)
+    {
+        var bytes = Math.Max(_bytesMin, _sharedBytes * (1 + (PressingShare * PressureOf(backlog))));
+        bytes *= Math.Pow(Math.Max(1, _urgentBytes / bytes), ExcessOf(backlog));
+        return hasCommits ? (int)Math.Min(bytes, PieceBytesMax) : PieceBytesMax;
+    }
 
     /// <summary>Whether a class gets only its small share, because commits queue.</summary>
     /// <param name="backlog">The backlog of that class.</param>
     /// <param name="queuedSeconds">The length of the flusher's queue.</param>
     public bool HoldsBack(in Backlog backlog, double queuedSeconds)
     {
-        var worth = backlog.IsHarmNear ? 1 : backlog.Kind == BacklogKind.Consumers ? _consumersWorth : 0;
-        var secondsMax = Math.Max(_queueSecondsMin, worth * Math.Min(1, backlog.Urgency) * _queueSecondsMax);
+        var secondsMax = Math.Max(_queueSecondsMin, PressureOf(backlog) * _queueSecondsMax);
         return ExcessOf(backlog) < 1 && queuedSeconds > secondsMax * Math.Pow(UrgentFactor, ExcessOf(backlog));
     }
 
     /// <summary>For how long a class that is held back waits after it has begun a piece.</summary>
     // A longer wait would pass for a disk that hangs.
-    public double RestSecondsAfter(int pieceBytes) =>
+    public double RestSecondsAfter(long pieceBytes) =>
         Math.Min(DiskExecutor.HangingTime.TotalSeconds / 4, pieceBytes / (KeptShare * _bytesPerSecond));
 
     private static double ExcessOf(in Backlog backlog) => Math.Max(0, backlog.Urgency - 1);
+
+    /// <summary>How much of the bound on latency a class may use, from 0 to 1.</summary>
+    private double PressureOf(in Backlog backlog) => Math.Min(1, backlog.Urgency)
+        * (backlog.IsHarmNear ? 1 : backlog.Kind == BacklogKind.Consumers ? _consumersWorth : 0);
 }

@@ -24,7 +24,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
     // An answer is on its way to the disk for a whole round of commits, in which a reader gets several turns. So it may
     // have so many pieces' worth of bytes. Two answers share the class's room, and so no round goes without one.
-    private const int PiecesPerAnswer = 4;
+    private const int PiecesPerAnswer = 2;
 
     // A round passes over partitions that are synced and got no news. What changes them without an answer, such as
     // their own retention, is found by a look at all of them. An idle fetch waits longer than this anyway.

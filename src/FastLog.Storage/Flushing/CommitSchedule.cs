@@ -159,8 +159,13 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
 
     private bool MayUseJournal(IScheduledLog log) => journal is { IsUsable: true } && log.MayUseJournal;
 
-    private bool TakesJournalAtOnce(IScheduledLog log, int sizeInBytes) =>
-        sizeInBytes <= _plan.AtOnceBytesMax && MayUseJournal(log);
+    // A commit in a segment takes along what the journal holds of its log. If that is much, write-out comes first.
+    private bool TakesJournalAtOnce(IScheduledLog log, int sizeInBytes)
+    {
+        var smallBytesMax = options.PlannerScale.SmallCommitBytesMax;
+        var awaitsWriteOut = log.JournaledBytes > Math.Max(smallBytesMax, WriteOutBytes / 3);
+        return sizeInBytes <= (awaitsWriteOut ? smallBytesMax : _plan.AtOnceBytesMax) && MayUseJournal(log);
+    }
 
     private void Count(CommitStep step, long committedBytes)
     {
@@ -283,15 +288,13 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
     {
         if (_plan.MovesCommits)
         {
-            _round.Sort(static (one, other) => other.SizeInBytes - one.SizeInBytes);
+            _round.Sort(static (one, other) => other.Worth.CompareTo(one.Worth));
         }
 
         foreach (var commit in _round)
         {
-            // A commit in a segment takes along what the journal holds of its log, and such write-out has its pace.
             var log = commit.Log;
-            var mayMove = _writeOuts.AllowedBytes >= 0 || log.JournaledBytes <= 2L * commit.SizeInBytes;
-            if (!commit.IsSmall || (mayMove && split.TryMove(commit.SizeInBytes, log.IsCached, beside)))
+            if (!commit.IsSmall || split.TryMove(commit.SizeInBytes, log.IsCached, beside))
             {
                 _writeOuts.NoteSync(log);
                 step.Add(log);
@@ -307,10 +310,10 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
     {
         while (step.CatchUps.Count == 0 && step.Finishes is null && CatchUpInMs() == 0)
         {
-            var pieceBytes = WriteOutBytes;
-            var bytesMax = Math.Max(pieceBytes, _writeOuts.StepBytes);
-            step.Finishes = _catchUps.Take(NowMs, FilledShare, step.CatchUps, bytesMax);
-            _writeOuts.Take(pieceBytes, step.CatchUps);
+            // Commits that a round has left behind wait for the write-out of only one piece.
+            var bytesMax = step.IsFull ? 1 : Math.Max(WriteOutBytes, _writeOuts.StepBytes);
+            step.Finishes = _catchUps.Take(NowMs, FilledShare, step.CatchUps, Math.Max(WriteOutBytes, bytesMax));
+            _writeOuts.Take(WriteOutBytes, step.CatchUps, bytesMax);
         }
     }
 

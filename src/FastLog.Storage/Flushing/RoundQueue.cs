@@ -48,26 +48,32 @@ internal sealed class RoundQueue(PlannerScale scale)
             _waiting.Sort(static (one, other) => one.Due.CompareTo(other.Due));
         }
 
-        var forSmall = Math.Max(seconds / 2, seconds - largeSeconds);
-        var forLarge = Math.Max(seconds / 2, seconds - smallSeconds);
-        var keptCount = 0;
-        (OldestSince, LeftSeconds) = (double.PositiveInfinity, 0);
+        // One large commit may exceed its half by far, and the small ones then get as much.
+        var takenSeconds = Take(isSmall: false, Math.Max(seconds / 2, seconds - smallSeconds), round);
+        takenSeconds += Take(isSmall: true, Math.Max(takenSeconds, seconds - takenSeconds), round);
+        LeftSeconds = IsEmpty ? 0 : smallSeconds + largeSeconds - takenSeconds;
+    }
+
+    /// <returns>The time that the device needs for the commits that were taken.</returns>
+    private double Take(bool isSmall, double seconds, List<Commit> round)
+    {
+        var (keptCount, takenSeconds) = (0, 0.0);
+        OldestSince = double.PositiveInfinity;
         foreach (var commit in CollectionsMarshal.AsSpan(_waiting))
         {
-            ref var left = ref commit.IsSmall ? ref forSmall : ref forLarge;
-            if (left > 0 || commit.Seconds == 0)
+            if (commit.IsSmall == isSmall && (takenSeconds < seconds || commit.Seconds == 0))
             {
-                left -= commit.Seconds;
+                takenSeconds += commit.Seconds;
                 round.Add(commit);
             }
             else
             {
                 (_waiting[keptCount++], OldestSince) = (commit, Math.Min(OldestSince, commit.Since));
-                LeftSeconds += commit.Seconds;
             }
         }
 
         CollectionsMarshal.SetCount(_waiting, keptCount);
+        return takenSeconds;
     }
 
     private (double SmallSeconds, double LargeSeconds) Weigh(in DiskPlan plan)
@@ -76,6 +82,7 @@ internal sealed class RoundQueue(PlannerScale scale)
         foreach (ref var commit in CollectionsMarshal.AsSpan(_waiting))
         {
             commit.SizeInBytes = Math.Max(0, commit.Log.UncommittedBytes);
+            commit.Worth = commit.SizeInBytes + (commit.Log.JournaledBytes / 2);
             commit.IsSmall = commit.MayUseJournal && commit.SizeInBytes <= scale.SmallCommitBytesMax;
 
             // A tiny commit that cannot use the journal gains nothing by waiting either, so each round takes it.
@@ -98,6 +105,10 @@ internal sealed class RoundQueue(PlannerScale scale)
     internal record struct Commit(IScheduledLog Log, bool MayUseJournal, double Since)
     {
         public int SizeInBytes { get; set; }
+
+        /// <summary>What a write to its segment saves: its second copy, and a part of the log's next write-out.
+        /// </summary>
+        public long Worth { get; set; }
 
         /// <summary>Whether its round chooses between the journal and its segment.</summary>
         public bool IsSmall { get; set; }

@@ -56,15 +56,16 @@ internal sealed class WriteOutQueue
     /// <summary>Adds the logs for one step to a list. One that a commit has synced since is left out.</summary>
     /// <param name="pieceBytes">The size at which a log is due.</param>
     /// <param name="step">It may have catch-ups already, which count against the allowance too.</param>
-    public void Take(int pieceBytes, List<IScheduledLog> step)
+    /// <param name="bytesMax">No log is added to a step that has so many bytes.</param>
+    public void Take(int pieceBytes, List<IScheduledLog> step, long bytesMax = int.MaxValue)
     {
-        var leftBytes = AllowedBytes - StepBytes;
+        var leftBytes = AllowedBytes - bytesMax;
         foreach (var log in step)
         {
             NoteSync(log);
         }
 
-        while (HasStep && AllowedBytes >= leftBytes && step.Count < StepLogsMax)
+        while (HasStep && AllowedBytes > leftBytes && step.Count < StepLogsMax)
         {
             var log = _due.Dequeue();
             _queued.Remove(log);

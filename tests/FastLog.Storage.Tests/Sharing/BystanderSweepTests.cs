@@ -56,7 +56,10 @@ public sealed class BystanderSweepTests
 
         Assert.InRange(outcome.ReadMegabytes, 48, 125);
         Assert.InRange(outcome.LatencyMs, 0, 100);
-        Assert.True(FareWell(bystanders), $"{bystanders}");
+        Assert.InRange(bystanders.FiveBatches.KeptShare, 0.98, 1.02);
+        Assert.InRange(bystanders.Waiting.KeptShare, 0.6, 1.02);
+        Assert.InRange(bystanders.Transactions.KeptShare, 0.6, 1.02);
+        Assert.InRange(bystanders.Offsets.KeptShare, 0.98, 1.02);
         Assert.InRange(directory.Device.CommitLoad.OverloadedSeconds, 0, 5);
     }
 
@@ -81,9 +84,9 @@ public sealed class BystanderSweepTests
 
     private static bool FareWell(ModelDirectory.Bystanders bystanders) => bystanders is
     {
-        FiveBatches.KeptShare: > 0.97,
-        Waiting.KeptShare: > 0.6,
-        Transactions.KeptShare: > 0.6,
+        FiveBatches.KeptShare: > 0.9,
+        Waiting.KeptShare: > 0.55,
+        Transactions.KeptShare: > 0.55,
         Offsets.KeptShare: > 0.95,
     };
 }

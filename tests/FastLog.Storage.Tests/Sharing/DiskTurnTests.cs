@@ -136,6 +136,16 @@ public sealed class DiskTurnTests
     }
 
     [Fact]
+    public void Requests_that_the_plan_has_not_used_do_not_rise()
+    {
+        var (limit, used) = (new DiskLimit(40e6, 2_000), new DiskLimit(40e6, 900));
+        var seen = new LimitEvidence { Limit = limit, Median = used, WroteOnce = true, LacksRequests = true };
+
+        Assert.Equal(LimitFinding.Nothing, seen.Finding);
+        Assert.Equal(LimitFinding.SpareRequests, (seen with { Median = limit }).Finding);
+    }
+
+    [Fact]
     public void Small_pieces_share_the_room_of_their_class()
     {
         var turns = Enumerable.Range(0, 5).Select(_ => Ask(BacklogKind.Consumers, PieceBytes / 4)).ToList();

@@ -5,6 +5,9 @@ namespace FastLog.Storage.Tests.Sharing;
 /// <summary>A class of background work that reads all of its backlog from the volume, in the device's turns.</summary>
 internal sealed class ModelBacklog(ModelTime time, DiskDevice device, ModelVolume volume, BacklogKind kind)
 {
+    /// <summary>Between two pieces a reader changes its thread twice, and asks the page cache.</summary>
+    private const double GapSeconds = 0.000_3;
+
     private (Task<DiskTurn> Turn, int SizeInBytes)? _asked;
     private bool _isOccupied;
     private double _grownAt;
@@ -51,6 +54,6 @@ internal sealed class ModelBacklog(ModelTime time, DiskDevice device, ModelVolum
             device.CountBackground(sizeInBytes);
             turn.Dispose();
             (SizeInBytes, ReadBytes) = (SizeInBytes - sizeInBytes, ReadBytes + sizeInBytes);
-            time.After(0.000_1 + (sizeInBytes / ReadMegabytesMax / 1e6), () => _isOccupied = false);
+            time.After(GapSeconds + (sizeInBytes / ReadMegabytesMax / 1e6), () => _isOccupied = false);
         });
 }
