@@ -34,6 +34,7 @@ internal readonly record struct DiskPlan
 
     /// <summary>The time that the device needs for the write-out of a log, which also costs a sync.</summary>
     private const double WriteOutSeconds = 0.004;
+    private const double WriteOutRequests = 3;
     private const int WriteOutBytesMin = 256 * 1024;
     private const int WriteOutBytesMax = 8 * 1024 * 1024;
 
@@ -50,6 +51,10 @@ internal readonly record struct DiskPlan
 
     /// <summary>How much of the device's time the commits of one round may take.</summary>
     public double RoundSeconds { get; private init; }
+
+    /// <summary>A step is late after the length of a round, and a piece before its writes and before its syncs.
+    /// </summary>
+    public double LateSeconds { get; private init; }
 
     /// <summary>The part of the limit that background work leaves to commits.</summary>
     public DiskLimit ForCommits { get; private init; }
@@ -116,6 +121,7 @@ internal readonly record struct DiskPlan
             MovesCommits = movesCommits,
             AtOnceBytesMax = movesCommits ? scale.MovedCommitBytesMin - 1 : scale.SmallCommitBytesMax,
             RoundSeconds = roundSeconds * Math.Max(1, load.RoundFactor),
+            LateSeconds = roundSeconds + (2 * takenSeconds),
             ForCommits = needs.LeftByBackground,
             CachedFrom = areRequestsScarce ? ChooseCached(needs, backlogs, settings)
                 : isRateHigh ? Readers.Expected : Readers.None,
@@ -144,10 +150,14 @@ internal readonly record struct DiskPlan
     private static int ChooseWriteOut(double rate, DiskLimit usable, in DiskLoad load, double takenSeconds)
     {
         var seconds = Math.Max(WriteOutSeconds - takenSeconds, 2 * load.LatencySeconds);
-        var bytes = Math.Clamp(rate * seconds, WriteOutBytesMin, WriteOutBytesMax);
 
-        // A probe must ask for its second copy now, and leave no debt. That may take half of the requests.
-        return (int)(load.ProbeRequests is null ? bytes
+        // All logs are written out before the plan can write once, so a slow device that has the requests keeps less.
+        var requestBytes = usable.Requests > 0 ? WriteOutRequests * rate / usable.Requests : WriteOutBytesMin;
+        var bytesMin = Math.Clamp(requestBytes, WriteOutBytesMin / 2, WriteOutBytesMin);
+        var bytes = Math.Clamp(rate * seconds, bytesMin, WriteOutBytesMax);
+
+        // A probe of a calm device must ask for its second copy now. That may take half of the requests.
+        return (int)(load.ProbeRequests is null || load.IsSaturated ? bytes
             : Math.Clamp(2 * load.SmallBytes / usable.Requests, WriteOutBytesMin / 4, bytes));
     }
 

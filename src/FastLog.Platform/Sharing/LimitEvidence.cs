@@ -29,9 +29,6 @@ internal readonly record struct LimitEvidence
 
     public DiskLimit Most { get; init; }
 
-    /// <summary>The median bytes of the finding before; null unless commits have queued ever since.</summary>
-    public double? EarlierBytes { get; init; }
-
     /// <summary>Whether commits queued for the device in all of the windows. In a probe the last one counts.</summary>
     public bool HasQueued { get; init; }
 
@@ -67,7 +64,6 @@ internal readonly record struct LimitEvidence
     {
         { IsProbe: true, HasQueued: false, WroteOnce: false, ExceedsLimit: true } => LimitFinding.Recovered,
         { HasProbeNextStep: true, HasQueued: false, HasWaitingBacklog: false } => LimitFinding.Unverified,
-        { HasProbeNextStep: true, HasRisen: true, WroteOnce: true } => LimitFinding.Unverified,
         { IsProbe: true } => LimitFinding.Confirmed,
         { HasQueued: true, FallsShort: true, WroteOnce: true, Limit.Bytes: > 0 } => LimitFinding.TooManyRequests,
         { HasQueued: true, FallsShort: true, MayLengthenRounds: true, IsFilled: false } => LimitFinding.ShortRounds,
@@ -88,10 +84,10 @@ internal readonly record struct LimitEvidence
 
     private bool ExceedsLimit => Limit.Bytes > 0 && Least.Bytes > (1 + Noise) * Limit.Bytes;
 
-    // Requests that the plan has not yet used prove nothing. A plan that moves no commit has too few to begin.
-    private bool UsesRequests => !WroteOnce || Median.Requests >= UsedRequestsShare * Limit.Requests;
-
-    private bool HasRisen => Median.Bytes > (1 + Noise) * EarlierBytes;
+    // Requests that the plan has not yet used prove nothing. A plan that moves no commit may have too few to begin.
+    private bool UsesRequests => WroteOnce
+        ? Median.Requests >= UsedRequestsShare * Limit.Requests
+        : Limit.Requests < SwingMax * new DiskLimit(Limit.Bytes, Requests: 0).WithGuess().Requests;
 
     // Large commits that queue at the configured requests say nothing about the bytes.
     private bool ShowsCap => (IsFilled || Most.Bytes < SwingMax * Least.Bytes)

@@ -28,7 +28,7 @@ internal enum LimitFinding
     /// <summary>The limit is unverified, and the device has taken all that the plan has given it so far.</summary>
     Unverified,
 
-    /// <summary>A probe has got no more bytes from the device.</summary>
+    /// <summary>A probe has ended, and the limit is the most that the device has kept up.</summary>
     Confirmed,
 
     /// <summary>The device carries both copies of the load without a queue, which the limit ruled out.</summary>

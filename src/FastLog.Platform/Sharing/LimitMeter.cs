@@ -26,6 +26,7 @@ internal sealed class LimitMeter(PlannerScale scale)
 
     /// <summary>A figure that has fallen is trusted for this time, because the cause may have been a dip.</summary>
     private const double LoweredSeconds = 15;
+    private const double FirstProbeSeconds = 3;
 
     /// <summary>Any other limit is trusted for this time, because a volume may be given a higher cap.</summary>
     private const double VerifiedSeconds = 600;
@@ -40,7 +41,6 @@ internal sealed class LimitMeter(PlannerScale scale)
     private double _verifiedAt;
     private double _assumedBytes;
     private double _confirmedBytes;
-    private double _earlierBytes;
     private double _roundsChangedAt;
     private RequestCeiling _ceiling;
 
@@ -86,15 +86,16 @@ internal sealed class LimitMeter(PlannerScale scale)
         var evidence = Gather(window);
         BestBytes = Math.Max(BestBytes, evidence.Least.Bytes);
 
-        // Producers pay for a queue that a probe has caused, so its first window is enough.
+        // Producers pay for a queue that a probe has caused, so its first window is enough unless that has gained much.
         var areAlike = ++_unjudgedCount >= WindowsCount && _queuedCount is 0 or WindowsCount;
-        if (!areAlike && !(evidence.IsProbe && _queuedCount == 1))
+        var endsProbe = evidence.IsProbe && _queuedCount == 1 && rates.Bytes < LimitEvidence.SwingMax * Limit.Bytes;
+        if (!areAlike && !endsProbe)
         {
             return;
         }
 
         var before = (Limit, ProbeRequests, RoundFactor);
-        (_unjudgedCount, _earlierBytes) = (0, evidence.Median.Bytes);
+        _unjudgedCount = 0;
         Act(evidence);
         if ((Limit, ProbeRequests, RoundFactor) != before && evidence.Finding != LimitFinding.Nothing)
         {
@@ -122,7 +123,6 @@ internal sealed class LimitMeter(PlannerScale scale)
             Least = least,
             Median = median,
             Most = most,
-            EarlierBytes = _queuedCount == WindowsCount ? _earlierBytes : null,
             HasQueued = _queuedCount > 0,
             IsFilled = last.BackgroundBytes + last.CopiedBytes > LimitEvidence.Tolerance * last.MovedBytes
                 && !last.LacksCores,
@@ -149,7 +149,7 @@ internal sealed class LimitMeter(PlannerScale scale)
         {
             case LimitFinding.MoreBytes when Limit.Bytes > LimitEvidence.SwingMax * seen.Limit.Bytes:
                 // A dip has ended, so a probe may find even more.
-                _verifiedAt = _now - LoweredSeconds;
+                _verifiedAt = Math.Min(_verifiedAt, _now - LoweredSeconds);
                 break;
             case LimitFinding.SpareRequests:
                 var mayPass = seen.MeetsLimit && _now - _ceiling.At >= LoweredSeconds;
@@ -169,7 +169,8 @@ internal sealed class LimitMeter(PlannerScale scale)
                 SetCap(seen);
                 break;
             case LimitFinding.Unverified:
-                var usedRequests = ProbeRequests ?? Math.Min(Limit.Requests, seen.Median.Requests);
+                // Commits that queue already cannot show where the cap is, so the journal then takes all of them.
+                var usedRequests = seen.HasQueued ? 0 : ProbeRequests ?? Math.Min(Limit.Requests, seen.Median.Requests);
                 ProbeRequests = Math.Max(RequestsMin, ProbeShare * usedRequests);
                 break;
             case LimitFinding.Confirmed:
@@ -190,8 +191,12 @@ internal sealed class LimitMeter(PlannerScale scale)
     {
         // A window within one long step has planned no requests, and so says nothing about them.
         var requests = seen.Most.Requests > 0 ? Math.Min(seen.Most.Requests, Limit.Requests) : Limit.Requests;
+        var share = seen.Most.Bytes / Limit.Bytes;
+
+        // Too few requests would overload the device with second copies, so only a repeated finding cuts deep.
+        var lowered = _ceiling.HasSameCauseAt(_now) ? requests * share * share : Limit.Requests * share;
         _ceiling = _ceiling.After(seen.Most with { Requests = requests }, Limit.Bytes, _now);
-        Limit = Limit with { Requests = Math.Min(requests, Limit.Requests * seen.Most.Bytes / Limit.Bytes) };
+        Limit = Limit with { Requests = Math.Min(requests, lowered) };
     }
 
     private void SetCap(in LimitEvidence seen)
@@ -203,6 +208,9 @@ internal sealed class LimitMeter(PlannerScale scale)
 
         // The requests were blamed wrongly if fewer of them move no more bytes.
         _ceiling = (1 - LimitEvidence.Tolerance) * bytes < _ceiling.Rates.Bytes ? default : _ceiling;
-        (Limit, RoundFactor, _verifiedAt) = ((Limit with { Bytes = bytes }).WithGuess(), 1, _now);
+        (Limit, RoundFactor, _confirmedBytes) = ((Limit with { Bytes = bytes }).WithGuess(), 1, 0);
+
+        // Most dips are short, so the first probe comes early.
+        _verifiedAt = _now + FirstProbeSeconds - LoweredSeconds;
     }
 }

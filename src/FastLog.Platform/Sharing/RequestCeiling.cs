@@ -22,11 +22,17 @@ internal readonly record struct RequestCeiling(DiskLimit Rates, double LimitByte
     /// <summary>Findings that follow each other within this time have the same cause.</summary>
     private const double OneCauseSeconds = 1;
 
+    /// <summary>Requests that run out again within this time have done so on their way back up.</summary>
+    private const double RetrySeconds = 4;
+
+    /// <summary>Whether the requests that run out now did so in the finding before too.</summary>
+    public bool HasSameCauseAt(double now) => Rates.Requests > 0 && now - At < OneCauseSeconds;
+
     /// <summary>The ceiling after the requests have run out.</summary>
     public RequestCeiling After(DiskLimit rates, double limitBytes, double now)
     {
         var isSame = Math.Max(rates.Requests, Rates.Requests) <= SameFactor * Math.Min(rates.Requests, Rates.Requests);
-        return new(rates, limitBytes, now, now - At < OneCauseSeconds ? IsConfirmed : isSame);
+        return new(rates, limitBytes, now, isSame || (Rates.Requests > 0 && now - At < RetrySeconds));
     }
 
     /// <summary>The requests to try next.</summary>

@@ -10,7 +10,7 @@ internal readonly record struct TurnPlan
 
     /// <summary>The pieces of a backlog that drains slowly grow by this share, so that small commits queue and grow.
     /// </summary>
-    private const double PressingShare = 0.5;
+    private const double PressingShare = 0.35;
 
     /// <summary>The most urgent class gets so many times that piece, and commits may queue so much longer.</summary>
     private const double UrgentFactor = 32;

@@ -21,6 +21,10 @@ internal sealed partial class CommitJournal
         private set => Volatile.Write(ref field, value);
     }
 
+    public bool IsUsable => Failure is null;
+
+    public bool IsApart => Place.Folder is not null;
+
     private bool IsOfOwnDevice(DiskException failure) =>
         !failure.IsOutOfSpace && (Place.IsOnOwnDevice(failure.Path) || failure.Path == _abandonedPath);
 

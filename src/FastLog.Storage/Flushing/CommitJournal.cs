@@ -53,10 +53,6 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
 
     public string FilePath => Place.FilePath;
 
-    public bool IsUsable => Failure is null;
-
-    public bool IsApart => Place.Folder is not null;
-
     public double FilledShare => (double)Volatile.Read(ref _usedBytes) / Volatile.Read(ref _otherBytes);
 
     /// <summary>Told when a half is full: its logs are to be synced, then <see cref="Free"/> is to be called with the number.</summary>

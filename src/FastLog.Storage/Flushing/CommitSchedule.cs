@@ -186,7 +186,7 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
         {
             // Rounds that overrun have met a cap too, although each may have taken all that waited.
             var began = step.BeganMs / 1000;
-            var isLate = _plan.MovesCommits && device.Now - began > _plan.RoundSeconds;
+            var isLate = _plan.MovesCommits && device.Now - began > _plan.LateSeconds;
             device.NoteStep(began, step.IsJournal, step.IsFull || isLate);
         }
     }

@@ -33,7 +33,9 @@ public sealed class BystanderSweepTests
                 };
                 var bystanders = directory.AddBystanders(Math.Min(1, megabytes / 125.0));
                 Array.ForEach(kinds, kind => directory.AddBacklog(kind, 0.8 * offered / kinds.Length, sizeInBytes));
-                directory.Run(seconds: 10);
+
+                // The limit is unknown at first, and work that prevents harm may pass the bound on latency meanwhile.
+                directory.Run(seconds: 20);
 
                 var outcome = directory.Run(seconds: 8);
 

@@ -368,7 +368,8 @@ public sealed class MeasuredLimitTests
 
         directory.Run(seconds: 40);
 
-        Assert.InRange(directory.Device.CommitLoad.OverloadedSeconds, 35, 40);
+        // Health names a degraded volume at two thirds of the time.
+        Assert.InRange(directory.Device.CommitLoad.OverloadedSeconds, 30, 40);
     }
 
     [Fact]
