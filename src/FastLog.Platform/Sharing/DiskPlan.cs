@@ -158,7 +158,7 @@ internal readonly record struct DiskPlan
 
         // A probe of a calm device must ask for its second copy now. That may take half of the requests.
         return (int)(load.ProbeRequests is null || load.IsSaturated ? bytes
-            : Math.Clamp(2 * load.SmallBytes / usable.Requests, WriteOutBytesMin / 4, bytes));
+            : Math.Clamp(2 * load.SmallBytes / usable.Requests, bytes / 4, bytes));
     }
 
     /// <summary>

@@ -47,9 +47,12 @@ internal struct DiskWindow
     private long _smallCommitsCount;
     private long _onceBytes;
     private long _journaledBytes;
+    private bool _lacksRequests;
 
-    /// <inheritdoc cref="RoundSplit.LacksRequests"/>
-    public bool LacksRequests { get; private set; }
+    /// <summary>Whether commits lacked requests, and such commits are enough of the load to matter.</summary>
+    public readonly bool LacksRequests => _lacksRequests && (WroteOnce || 2 * _smallBytes > _recordBytes - CopiedBytes);
+
+    public readonly RecordFlow Records => new(Seconds, _recordBytes, _onceBytes);
 
     /// <summary>Whether small commits went to their segments.</summary>
     public readonly bool WroteOnce => _onceBytes > 0;
@@ -64,7 +67,7 @@ internal struct DiskWindow
         _smallCommitsCount += round.SmallCommitsCount;
         _onceBytes += round.MovedBytes;
         _journaledBytes += round.JournaledBytes;
-        LacksRequests |= round.LacksRequests;
+        _lacksRequests |= round.LacksRequests;
     }
 
     /// <summary>

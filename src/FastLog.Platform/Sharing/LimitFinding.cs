@@ -12,7 +12,7 @@ internal enum LimitFinding
     /// <summary>The device moves all of its bytes while commits lack requests, so it may have more of those.</summary>
     SpareRequests,
 
-    /// <summary>Commits queue and the bytes fall short, while the plan spends requests to save bytes.</summary>
+    /// <summary>The plan spends requests to save bytes, but the bytes fall short and producers pay for it.</summary>
     TooManyRequests,
 
     /// <summary>Large commits queue and the bytes fall short, so the device may stand idle between the rounds.

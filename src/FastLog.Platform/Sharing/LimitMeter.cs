@@ -43,6 +43,8 @@ internal sealed class LimitMeter(PlannerScale scale)
     private double _confirmedBytes;
     private double _roundsChangedAt;
     private RequestCeiling _ceiling;
+    private RecordFlow _records;
+    private RecordFlow _recordsBefore;
 
     public DiskLimit Limit { get; private set; }
 
@@ -81,7 +83,7 @@ internal sealed class LimitMeter(PlannerScale scale)
     public void Observe(in DiskWindow window, bool isSaturated)
     {
         var rates = _recent[_windowsCount++ % WindowsCount] = window.Rates(scale);
-        _now += window.Seconds;
+        (_now, _records) = (_now + window.Seconds, _records + window.Records);
         _queuedCount = isSaturated && rates.Bytes >= BytesPerSecondMin ? Math.Min(_queuedCount + 1, WindowsCount) : 0;
         var evidence = Gather(window);
         BestBytes = Math.Max(BestBytes, evidence.Least.Bytes);
@@ -95,7 +97,7 @@ internal sealed class LimitMeter(PlannerScale scale)
         }
 
         var before = (Limit, ProbeRequests, RoundFactor);
-        _unjudgedCount = 0;
+        (_unjudgedCount, _recordsBefore, _records) = (0, _records, default);
         Act(evidence);
         if ((Limit, ProbeRequests, RoundFactor) != before && evidence.Finding != LimitFinding.Nothing)
         {
@@ -129,6 +131,7 @@ internal sealed class LimitMeter(PlannerScale scale)
             HasWaitingBacklog = last.HasWaitingBacklog,
             WroteOnce = last.WroteOnce,
             LacksRequests = last.LacksRequests,
+            HasLostRecords = _records.HasLostSince(_recordsBefore),
             IsUnverified = _now - _verifiedAt >= (isLowered ? LoweredSeconds : VerifiedSeconds),
             IsProbe = ProbeRequests is not null,
             HasProbeNextStep = ProbeRequests > RequestsMin,
@@ -191,10 +194,11 @@ internal sealed class LimitMeter(PlannerScale scale)
     {
         // A window within one long step has planned no requests, and so says nothing about them.
         var requests = seen.Most.Requests > 0 ? Math.Min(seen.Most.Requests, Limit.Requests) : Limit.Requests;
-        var share = seen.Most.Bytes / Limit.Bytes;
+        var share = (seen.HasQueued ? seen.Most : seen.Median).Bytes / Limit.Bytes;
 
-        // Too few requests would overload the device with second copies, so only a repeated finding cuts deep.
-        var lowered = _ceiling.HasSameCauseAt(_now) ? requests * share * share : Limit.Requests * share;
+        // Too few requests would overload the device with second copies, so only a clear finding cuts deep.
+        var isClear = _ceiling.HasSameCauseAt(_now) || !seen.HasQueued;
+        var lowered = isClear ? requests * share * share : Limit.Requests * share;
         _ceiling = _ceiling.After(seen.Most with { Requests = requests }, Limit.Bytes, _now);
         Limit = Limit with { Requests = Math.Min(requests, lowered) };
     }
@@ -206,8 +210,9 @@ internal sealed class LimitMeter(PlannerScale scale)
             ? Math.Max(seen.Least.Bytes, seen.Median.Bytes / LimitEvidence.SwingMax)
             : seen.Median.Bytes;
 
-        // The requests were blamed wrongly if fewer of them move no more bytes.
-        _ceiling = (1 - LimitEvidence.Tolerance) * bytes < _ceiling.Rates.Bytes ? default : _ceiling;
+        // The requests were blamed wrongly if the same kind of load moves no more bytes with fewer of them.
+        var isCleared = seen.LacksRequests && (1 - LimitEvidence.Tolerance) * bytes < _ceiling.Rates.Bytes;
+        _ceiling = isCleared ? default : _ceiling;
         (Limit, RoundFactor, _confirmedBytes) = ((Limit with { Bytes = bytes }).WithGuess(), 1, 0);
 
         // Most dips are short, so the first probe comes early.

@@ -103,6 +103,17 @@ public sealed class MeasuredLimitTests
         Assert.InRange(directory.Run(seconds: 30).Megabytes, 85, 125);
     }
 
+    // The journal gives 320 MB/s here. Each round takes all that waits, so writing once makes no queue.
+    [Fact]
+    public void Writing_once_that_costs_records_ends_although_no_commit_queues()
+    {
+        var directory = On(new(650, 60_000, latencyMs: 0.2) { SegmentSlowdown = 1.6 });
+        directory.Device.Assume(new(640e6, 0));
+        directory.Run(seconds: 5);
+
+        Assert.InRange(directory.Run(seconds: 40).Megabytes, 305, 325);
+    }
+
     [Fact]
     public void A_passing_dip_does_not_leave_a_disk_with_dear_syncs_writing_once()
     {
