@@ -55,7 +55,8 @@ public sealed partial class LogDirectory
             }
 
             // Each table is a request of its own, and commits wait behind all that one sync sends to the disk.
-            var requests = Disk.Device.HasCommits ? Disk.Device.Limit.Requests : 0;
+            // A directory that is closing makes no more commits.
+            var requests = !Volatile.Read(ref _isDisposed) && Disk.Device.HasCommits ? Disk.Device.Limit.Requests : 0;
             var countMax = requests > 0 ? Math.Max(SyncAllLogsMin, (int)(requests * StagedSecondsMax)) : logs.Count;
             foreach (var some in logs.Chunk(countMax))
             {
