@@ -66,7 +66,7 @@ internal static class LogKeys
             "FastLog's own: the produce latency up to which a full disk may let small batches queue, so that it "
             + "writes records once instead of twice. Lower values leave less of the disk for backlogs.").Used(),
         IntKey("log.flush.backoff.ms", "0", Between(0, 100), Medium, ReadOnly,
-            "FastLog's own: minimum time between the starts of two group commits. Small writes then share more syncs "
+            "FastLog's own: the disk takes up new commits at most this often. Small writes then share more syncs "
             + "and cost less, and each may wait up to that much longer for its acknowledgement.").Used(),
         IntKey("log.cache.tail.bytes", "-1", AtLeast(-1), Low, ReadOnly,
             "FastLog's own: how much of a segment's end stays in the page cache once it is synced; -1 leaves that " +
