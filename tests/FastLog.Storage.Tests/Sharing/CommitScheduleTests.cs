@@ -24,7 +24,7 @@ public sealed class CommitScheduleTests : IScheduledJournal
         _device.NoteRound(load);
         _time.TryStep(end: 1);
         _device.Advance();
-        _schedule = new(new LogDirectoryOptions(), this, _device);
+        _schedule = new(ModelFlusher.Options, this, _device);
     }
 
     public bool IsUsable => true;
@@ -102,7 +102,7 @@ public sealed class CommitScheduleTests : IScheduledJournal
     [Fact]
     public void A_backoff_holds_new_commits_but_not_the_rounds_of_those_that_it_has_gathered()
     {
-        _schedule = new(new LogDirectoryOptions { FlushBackoffMs = 50 }, this, _device);
+        _schedule = new(ModelFlusher.Options with { FlushBackoffMs = 50 }, this, _device);
         AddMany(100_000);
         var (step, count) = (Begin(), 0);
         Add(100_000);

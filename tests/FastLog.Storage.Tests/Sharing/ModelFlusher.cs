@@ -26,7 +26,9 @@ internal sealed class ModelFlusher : IScheduledJournal
     private bool _isOtherFree = true;
 
     public ModelFlusher(ModelTime time, DiskDevice device, ModelVolume volume) =>
-        (_time, _device, _volume, _schedule) = (time, device, volume, new(new LogDirectoryOptions(), this, device));
+        (_time, _device, _volume, _schedule) = (time, device, volume, new(Options, this, device));
+
+    public static LogDirectoryOptions Options { get; } = new() { ClusterId = "model", NodeId = 1 };
 
     public ModelVolume? JournalVolume { get; set; }
 
