@@ -33,7 +33,7 @@ public sealed class ScrubScheduleTests
     }
 
     [Theory]
-    [InlineData(true, 500_000)]
+    [InlineData(true, 250_000)]
     [InlineData(false, CopyService.BytesMax)]
     public void A_step_beside_commits_is_one_piece(bool hasCommits, int stepBytes)
     {

@@ -46,6 +46,21 @@ public sealed class WriteOutQueueTests
     }
 
     [Fact]
+    public void Write_out_that_has_fallen_behind_makes_up_for_it_in_several_steps()
+    {
+        for (var round = 0; round < 2 * RoundsPerPiece; round++)
+        {
+            Commit();
+        }
+
+        List<IScheduledLog> step = [];
+        _queue.Take(PieceBytes, step, _queue.StepBytes);
+
+        Assert.InRange(step.Count, 1, LogsCount / 4);
+        Assert.True(_queue.HasStep);
+    }
+
+    [Fact]
     public void Write_out_rests_for_a_round_after_other_syncs_have_written_more_than_that()
     {
         for (var round = 0; round < 2 * RoundsPerPiece; round++)
@@ -53,7 +68,7 @@ public sealed class WriteOutQueueTests
             Commit();
         }
 
-        Array.ForEach(_stand.Logs[..(LogsCount / 2)], log => _queue.NoteSync(log.Commits));
+        Array.ForEach(_stand.Logs, log => _queue.NoteSync(log.Commits));
         Commit();
         Assert.False(_queue.HasStep);
 
