@@ -82,8 +82,9 @@ internal sealed class DiskIntake(DiskExecutor disk, TimerWheel wheel, IntakeWind
         var (nowMs, hangingMs) = (wheel.ElapsedMs(), DiskExecutor.HangingTime.TotalMilliseconds);
         lock (_lock)
         {
-            // A disk that goes on committing has only a long queue, which a write-off would make longer.
-            var hangs = nowMs - _committedAtMs >= hangingMs;
+            // A disk that goes on committing has only a long queue, which a write-off would make longer. But a journal
+            // volume also commits while the segments hang, and the other disks must not wait for those.
+            var hangs = nowMs - _committedAtMs >= hangingMs || (hasOtherDisks && disk.Device.HasHangingStep);
             while (_loans.First?.Value is { } oldest && nowMs - oldest.OpenedAtMs >= (hangs ? hangingMs : LoanMsMax))
             {
                 _isBypassed |= hangs && hasOtherDisks;

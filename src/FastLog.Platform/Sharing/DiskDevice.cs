@@ -80,6 +80,10 @@ internal sealed class DiskDevice
     /// <summary>Whether the device makes a commit, or has made one within the last moments.</summary>
     public bool HasCommits => _isBusy || Now < Volatile.Read(ref _quietAt);
 
+    /// <summary>Whether a step of the flusher hangs. Steps of the other kind may still go on.</summary>
+    public bool HasHangingStep =>
+        Now - Read(static device => device._queue.StepSince) >= DiskExecutor.HangingTime.TotalSeconds;
+
     /// <summary>The seconds since the directory was opened.</summary>
     public double Now => _time.GetElapsedTime(_openedAt).TotalSeconds;
 

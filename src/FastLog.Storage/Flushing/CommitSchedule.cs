@@ -26,6 +26,7 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
     private readonly List<IScheduledLog> _forJournal = [];
     private readonly List<IScheduledLog> _leftToJournal = [];
     private readonly List<RoundQueue.Commit> _round = [];
+    private readonly List<CommitStep> _running = [];
     private long _forJournalBytes;
     private double _journalSeconds;
     private DiskCost _costSinceRound;
@@ -113,6 +114,7 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
             _journalStepsCount += step.IsJournal ? 1 : 0;
             _hasSegmentStep |= !step.IsJournal;
             step.BeganMs = NowMs;
+            _running.Add(step);
             Measure();
         }
 
@@ -130,7 +132,7 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
         {
             if (step.IsJournal && declined.Remove(log))
             {
-                _forRounds.Add(log, mayUseJournal: false, step.BeganMs / 1000);
+                _forRounds.Add(log, mayUseJournal: false, step.BeganMs / 1000, Math.Max(0, log.UncommittedBytes));
             }
             else if (_logs.Remove(log, out var hasAsked) && hasAsked)
             {
@@ -141,6 +143,7 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
 
         _journalStepsCount -= step.IsJournal ? 1 : 0;
         _hasSegmentStep &= step.IsJournal;
+        _running.Remove(step);
         step.Clear();
         Measure();
     }
@@ -272,7 +275,7 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
             }
             else
             {
-                split.AddToSegment(commit.SizeInBytes, commit.Log.IsCached);
+                split.AddToSegment(Math.Max(0, commit.SizeInBytes - commit.CountedBytes), commit.Log.IsCached);
             }
         }
 
@@ -326,6 +329,7 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
         // Write-out that stays behind would fill the journal, and producers would then stall.
         var owedBytes = _writeOuts.HasStep || !_catchUps.IsEmpty ? _writeOuts.AllowedBytes - _writeOuts.StepBytes : 0;
         var workSeconds = _forRounds.LeftSeconds + journalSeconds + (_plan.RoundSeconds * owedBytes / WriteOutBytes);
-        device.Advance(isBusy && !_hasStopped, new CommitQueue(_forRounds.OldestSince, workSeconds));
+        double? stepSince = _running.Count > 0 ? _running[0].BeganMs / 1000 : null;
+        device.Advance(isBusy && !_hasStopped, new CommitQueue(_forRounds.OldestSince, workSeconds, stepSince));
     }
 }

@@ -29,9 +29,10 @@ internal sealed class RoundQueue(PlannerScale scale)
     /// <param name="log">The log.</param>
     /// <param name="mayUseJournal">False if the journal cannot take this commit, however small it is.</param>
     /// <param name="since">When the commit began to wait.</param>
-    public void Add(IScheduledLog log, bool mayUseJournal, double since)
+    /// <param name="countedBytes">The bytes that were counted for a step of the journal, which declined them.</param>
+    public void Add(IScheduledLog log, bool mayUseJournal, double since, int countedBytes = 0)
     {
-        _waiting.Add(new Commit(log, mayUseJournal, since));
+        _waiting.Add(new Commit(log, mayUseJournal, since, countedBytes));
         OldestSince = Math.Min(OldestSince, since);
     }
 
@@ -102,7 +103,7 @@ internal sealed class RoundQueue(PlannerScale scale)
     }
 
     /// <summary>A log that waits, as the last round has seen it.</summary>
-    internal record struct Commit(IScheduledLog Log, bool MayUseJournal, double Since)
+    internal record struct Commit(IScheduledLog Log, bool MayUseJournal, double Since, int CountedBytes)
     {
         public int SizeInBytes { get; set; }
 

@@ -74,16 +74,36 @@ public sealed class BackfillTests : IAsyncDisposable
         await sent;
     }
 
+    [Fact]
+    public async Task Hanging_segments_let_the_connection_go_on_although_the_journal_still_commits()
+    {
+        await StartAsync(journalBytes: 16 << 20, "a", "b");
+        _other.CreateTopic("small", 2);
+        var small = RecordRequests.Produce("small", -1, (0, TestBatch.Of("0")), (1, TestBatch.Of("1")));
+
+        var sent = SendAsync(acks: -1);
+
+        Wait.Until(() =>
+        {
+            _other.SendOnly(_other.Frame(small, Version));
+            ReceiveOffset(_other);
+            return _state.BatchesCount == BatchesCount && !IsHeld;
+        });
+        await sent;
+    }
+
     private static long ReceiveOffset(TestClient client) =>
         client.Receive<ProduceResponse>(ApiKey.Produce, Version).Responses[0].PartitionResponses[0].BaseOffset;
 
-    private async Task StartAsync(params string[] disks)
+    private Task StartAsync(params string[] disks) => StartAsync(journalBytes: 0, disks);
+
+    private async Task StartAsync(int journalBytes, params string[] disks)
     {
         _broker = await TestBroker.StartAsync(_files, home =>
         [
             "log.dirs=" + string.Join(',', disks.Select(disk => $"{home}/{disk}")),
             $"metadata.log.dir={home}/metadata",
-            "log.flush.journal.bytes=0",
+            $"log.flush.journal.bytes={journalBytes}",
             "log.disk.bytes.per.second=10000000",
         ]);
         _backfill = _broker.Connect();
