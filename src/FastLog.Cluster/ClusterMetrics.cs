@@ -155,6 +155,9 @@ public static class ClusterMetrics
             "fastlog.controller.active", () => node.Quorum.Leader.LeaderId == node.NodeId ? 1 : 0, null,
             "1 on the node that is the active controller.");
         meter.CreateObservableGauge(
+            "fastlog.controller.silence", () => node.Quorum.LeaderSilenceMs / 1000.0, "s",
+            "Time since an active controller last answered this node. Its figures of the cluster may be that old.");
+        meter.CreateObservableGauge(
             "fastlog.cluster.topics", () => node.Image.TopicsCount, null, "Topics of the cluster.");
         meter.CreateObservableGauge(
             "fastlog.cluster.brokers", () => node.Image.Brokers.Length, null, "Registered brokers of the cluster.");

@@ -17,6 +17,10 @@ public sealed class UploadQuota(Func<long> bytesPerSecond, TimeProvider time, Ba
 
     private readonly TokenBucket _quota = new(fillMs: 1000);
     private Task _lastTurn = Task.CompletedTask;
+    private double _heldAtMs = double.NegativeInfinity;
+
+    /// <summary>How long ago an upload last waited for the rate; infinite if none has.</summary>
+    internal double HeldAgoMs => NowMs - Volatile.Read(ref _heldAtMs);
 
     private double NowMs => time.GetElapsedTime(0).TotalMilliseconds;
 
@@ -35,6 +39,7 @@ public sealed class UploadQuota(Func<long> bytesPerSecond, TimeProvider time, Ba
             await Interlocked.Exchange(ref _lastTurn, turn.Task).ConfigureAwait(false);
             while (_quota.WaitMs(bytesPerSecond(), NowMs) is > 0 and var ms)
             {
+                Volatile.Write(ref _heldAtMs, NowMs);
                 await Task.Delay(TimeSpan.FromMilliseconds(Math.Min(Math.Ceiling(ms), PauseMsMax)), time, cancellation)
                     .ConfigureAwait(false);
             }

@@ -19,7 +19,8 @@ internal sealed class BrokerDetails(ClientService broker)
     /// <summary>Adds what the request asks for, or the error that says that the client may not see it.</summary>
     public void AddTo(DescribeClusterResponse response, DescribeClusterRequest request, in RequestContext context)
     {
-        var describesBroker = request.IncludeConnections || request.IncludeRackBytes || request.IncludeBacklogs;
+        var describesBroker = request.IncludeConnections || request.IncludeRackBytes || request.IncludeBacklogs
+            || request.IncludeThrottles;
         if ((describesBroker && !Has(context, AclOperation.Describe, response))
             || (request.IncludeLogLines && !Has(context, AclOperation.DescribeConfigs, response))
             || (request.HistoryOfBroker >= 0 && !context.MayBeNode() && !Has(context, AclOperation.Describe, response)))
@@ -58,6 +59,17 @@ internal sealed class BrokerDetails(ClientService broker)
         if (request.IncludeBacklogs)
         {
             response.Backlogs.AddRange(BacklogCheck.Describe(broker.Node));
+        }
+
+        foreach (var throttle in request.IncludeThrottles ? Throttle.FindHolding(broker.Node) : [])
+        {
+            var entry = response.Throttles.Add();
+            (entry.Key, entry.BytesPerSecond, entry.Work) = (throttle.Key, throttle.BytesPerSecond, throttle.Work);
+        }
+
+        if (request.IncludeContact)
+        {
+            AddContact(response, context);
         }
 
         if (request.ActivityOfGroup is { } groupId)
@@ -107,6 +119,20 @@ internal sealed class BrokerDetails(ClientService broker)
             entry.Principal = connection.HasProved ? state.Principal.ToString() : null;
             (entry.ClientId, entry.RequestsCount) = (state.ClientId, state.RequestsCount);
             (entry.SoftwareName, entry.SoftwareVersion) = (state.SoftwareName, state.SoftwareVersion);
+        }
+    }
+
+    // Whoever gets metadata may know how old it is.
+    private void AddContact(DescribeClusterResponse response, in RequestContext context)
+    {
+        var (contact, entry) = (NodeContact.Of(broker.Node), response.Contact.Add());
+        (entry.NodeId, entry.ControllerId) = (broker.Node.NodeId, contact.ControllerId);
+        (entry.ControllerSilenceMs, entry.MayBeReplaced) = (contact.ControllerSilenceMs, contact.MayBeReplaced);
+        if (context.OperationsOnCluster() != 0)
+        {
+            entry.VoterIds.AddRange(contact.VoterIds);
+            entry.HeardIds.AddRange(contact.HeardIds);
+            entry.MissedIds.AddRange(contact.MissedIds);
         }
     }
 

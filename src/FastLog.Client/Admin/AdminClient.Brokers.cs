@@ -63,6 +63,12 @@ public sealed partial class AdminClient
         [.. (await AskForDetailsAsync(brokerId, new() { IncludeLogLines = true }, cancellationToken)
             .ConfigureAwait(false)).DiskLimitLines];
 
+    /// <summary>The throttles that have lately held work back on a broker. It takes Describe on the cluster.</summary>
+    internal async Task<IReadOnlyList<DescribeClusterResponse.DescribedThrottle>> ListThrottlesAsync(
+        int brokerId, CancellationToken cancellationToken) =>
+        [.. (await AskForDetailsAsync(brokerId, new() { IncludeThrottles = true }, cancellationToken)
+            .ConfigureAwait(false)).Throttles];
+
     /// <summary>What a broker has counted by rack since its start. It takes Describe on the cluster.</summary>
     internal Task<DescribeClusterResponse> DescribeRackBytesAsync(int brokerId, CancellationToken cancellationToken) =>
         AskForDetailsAsync(brokerId, new() { IncludeRackBytes = true }, cancellationToken);

@@ -18,21 +18,7 @@ public sealed partial class AdminClient
             async () =>
             {
                 BrokerConnection connection = await _cluster.AnyBrokerAsync(cancellationToken).ConfigureAwait(false);
-                DescribeClusterRequest request = new()
-                {
-                    IncludeFencedBrokers = connection.Supports(ApiKey.DescribeCluster, 2),
-                    IncludeCordons = true,
-                };
-                DescribeClusterResponse response =
-                    await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false);
-                ThrowOnError(response.ErrorCode, "cluster", response.ErrorMessage);
-                return [.. response.Brokers
-                    .Select(broker => new BrokerDescription(
-                        broker.BrokerId, new BrokerEndpoint(broker.Host, broker.Port), broker.Rack, broker.IsFenced)
-                    {
-                        IsCordoned = broker.IsCordoned,
-                    })
-                    .OrderBy(broker => broker.NodeId)];
+                return (await AskForBrokersAsync(connection, new(), cancellationToken).ConfigureAwait(false)).Brokers;
             },
             cancellationToken);
 
@@ -106,6 +92,22 @@ public sealed partial class AdminClient
                 return [.. response.Results.Select(result => ToDirectory(brokerId, result))];
             },
             cancellationToken).ConfigureAwait(false);
+    }
+
+    private static async Task<(IReadOnlyList<BrokerDescription> Brokers, DescribeClusterResponse Response)>
+        AskForBrokersAsync(
+            BrokerConnection connection, DescribeClusterRequest request, CancellationToken cancellationToken)
+    {
+        request.IncludeFencedBrokers = connection.Supports(ApiKey.DescribeCluster, 2);
+        request.IncludeCordons = true;
+        var response = await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false);
+        ThrowOnError(response.ErrorCode, "cluster", response.ErrorMessage);
+        var brokers = response.Brokers.Select(broker => new BrokerDescription(
+            broker.BrokerId, new BrokerEndpoint(broker.Host, broker.Port), broker.Rack, broker.IsFenced)
+        {
+            IsCordoned = broker.IsCordoned,
+        });
+        return ([.. brokers.OrderBy(broker => broker.NodeId)], response);
     }
 
     private static void ThrowOnError(ErrorCode error, string subject, string? text)

@@ -66,18 +66,19 @@ internal sealed partial class ClusterClient
                 .ConfigureAwait(false);
     }
 
-    /// <summary>Whom to ask, in this order: brokers with an open connection, the others, those that have just ended a
-    /// connection (a faulty broker sends clients away so), one whose metadata were outdated, those that are late.
-    /// </summary>
+    /// <summary>Whom to ask, in this order: the preferred broker, those with an open connection, the others, those that
+    /// have just ended a connection (a faulty broker sends clients away so), one whose metadata were outdated, those
+    /// that are late.</summary>
     private IEnumerable<BrokerEndpoint> Candidates()
     {
         HashSet<BrokerEndpoint> late = _leavesSilentBrokers ? [.. LateSlots().Select(slot => slot.Endpoint)] : [];
         var ending = _slots.Where(slot => slot.Value.WasJustLost).Select(slot => slot.Key.Endpoint).ToHashSet();
-        return _metadata.Brokers.Select(broker => broker.Endpoint).Concat(_bootstrap).Distinct()
+        var usual = _metadata.Brokers.Select(broker => broker.Endpoint).Concat(_bootstrap).Distinct()
             .OrderBy(late.Contains)
             .ThenBy(endpoint => endpoint == _outdated)
             .ThenBy(ending.Contains)
             .ThenBy(endpoint => _slots.GetValueOrDefault((endpoint, ConnectionUse.Requests))?.Open is null);
+        return _preferred.Union(usual);
     }
 
     private IEnumerable<(BrokerEndpoint Endpoint, ConnectionUse Use, BrokerSlot Slot, TimeSpan Wait)> LateSlots()

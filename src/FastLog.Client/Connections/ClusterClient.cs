@@ -23,6 +23,9 @@ internal sealed partial class ClusterClient : IAsyncDisposable
     private readonly BrokerPresence _presence;
     private volatile ClusterMetadata _metadata = ClusterMetadata.Empty;
 
+    // None or one. An array, so that all threads see a whole endpoint.
+    private volatile BrokerEndpoint[] _preferred = [];
+
     /// <param name="options">Where the cluster is, and how to get in.</param>
     /// <param name="leavesSilentBrokers">False for those who must not make a request twice, and so wait for its answer.</param>
     public ClusterClient(ClientOptions options, bool leavesSilentBrokers = true)
@@ -45,10 +48,20 @@ internal sealed partial class ClusterClient : IAsyncDisposable
     /// <summary>What is known so far.</summary>
     public ClusterMetadata Metadata => _metadata;
 
+    /// <summary>Where to ask first.</summary>
+    public IReadOnlyList<BrokerEndpoint> Bootstrap => _bootstrap;
+
     /// <summary>Whether controllers are asked, and the brokers in <see cref="Metadata"/> are those.</summary>
     private bool AsksControllers => _options.BootstrapControllers is not null;
 
     private ILogger Logger => _options.Logger;
+
+    /// <summary>Has one broker get all requests that any broker could answer, for as long as it can be reached.
+    /// </summary>
+    public void Prefer(BrokerEndpoint endpoint) => _preferred = [endpoint];
+
+    /// <summary>Ends the connection to a broker, so that no request waits for the answer to an earlier one.</summary>
+    public ValueTask AbandonAsync(BrokerEndpoint endpoint) => SlotOf(endpoint, ConnectionUse.Requests).AbandonAsync();
 
     /// <summary>The open connection to a broker, or null.</summary>
     public BrokerConnection? TryBroker(int nodeId, ConnectionUse use) =>
@@ -80,7 +93,7 @@ internal sealed partial class ClusterClient : IAsyncDisposable
         }
 
         int controllerId = _metadata.ControllerId;
-        if (_metadata.Broker(controllerId) is not null)
+        if (_preferred is [] && _metadata.Broker(controllerId) is not null)
         {
             try
             {

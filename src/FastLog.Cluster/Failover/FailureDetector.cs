@@ -42,6 +42,10 @@ internal sealed partial class FailureDetector(int nodeId, DetectionTimes times)
     /// <summary>The newest pulses of the other nodes that are heard.</summary>
     public IEnumerable<NodePulse> FreshPulses => Others.Where(IsFresh).Select(peer => peer.Pulse);
 
+    /// <summary>The other nodes that send pulses, and whether this node hears them.</summary>
+    public IEnumerable<(int Id, bool IsHeard)> Hearing => _members.Where(member => member.Id != nodeId)
+        .Select(member => (member.Id, _peers.TryGetValue(member.Id, out var peer) && peer.SilentMs < PatienceMs));
+
     private IEnumerable<Peer> Others => _peers.Values.Where(peer => peer.Id != nodeId);
 
     /// <summary>The metadata names other nodes, or gives them other roles.</summary>

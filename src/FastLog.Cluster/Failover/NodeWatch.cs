@@ -82,6 +82,18 @@ internal sealed class NodeWatch
         }
     }
 
+    /// <inheritdoc cref="FailureDetector.Hearing"/>
+    public IReadOnlyList<(int Id, bool IsHeard)> Hearing
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return [.. _detector.Hearing];
+            }
+        }
+    }
+
     private long NowMs => (long)_time.GetElapsedTime(0).TotalMilliseconds;
 
     /// <summary>To be called every <see cref="FailureDetector.TickMs"/>, by one thread.</summary>

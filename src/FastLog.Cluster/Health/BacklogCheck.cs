@@ -64,7 +64,7 @@ internal static class BacklogCheck
         where !directory.IsOffline
         from backlog in MeasuredIn(directory)
         where KeepsGrowing(backlog)
-        select Of(backlog, $"{directory.DirectoryPath} of broker {node.NodeId}", RoomBytesOf(directory, backlog.Kind));
+        select Of(node, directory, backlog, $"{directory.DirectoryPath} of broker {node.NodeId}");
 
     /// <summary>All backlogs of a node that are not empty, each with what health says of it.</summary>
     public static IEnumerable<DescribeClusterResponse.DescribedBacklog> Describe(ClusterNode node) =>
@@ -74,7 +74,7 @@ internal static class BacklogCheck
         where backlog.SizeInBytes > 0
         let check = backlog.Kind == BacklogKind.Uploads && node.Tiering?.Problem is { } problem
             ? UploadFacts.Failure(node.NodeId, problem)
-            : KeepsGrowing(backlog) ? Of(backlog, directory.DirectoryPath, RoomBytesOf(directory, backlog.Kind))
+            : KeepsGrowing(backlog) ? Of(node, directory, backlog, directory.DirectoryPath)
             : null
         select new DescribeClusterResponse.DescribedBacklog
         {
@@ -88,7 +88,8 @@ internal static class BacklogCheck
     /// <param name="backlog">One that keeps growing.</param>
     /// <param name="where">Its log directory.</param>
     /// <param name="roomBytes">See <see cref="RoomBytesOf"/>.</param>
-    public static HealthCheck Of(in Backlog backlog, string where, long? roomBytes)
+    /// <param name="throttle">The one that holds this class back; null for none.</param>
+    public static HealthCheck Of(in Backlog backlog, string where, long? roomBytes, Throttle? throttle = null)
     {
         var (label, subject, advice) = Kinds[backlog.Kind];
         var time = roomBytes is { } room ? ShowTime(room / backlog.LastingGrowth) : null;
@@ -99,7 +100,7 @@ internal static class BacklogCheck
             : $"At this rate the disk is full in {time}.";
         var reason = Invariant($"in {where}, {subject}: the backlog is {backlog.SizeInBytes / 1e6:N0} MB, and has ")
             + $"grown by {Resource.ShowRate(backlog.LastingGrowth)} for {ShowTime(backlog.GrowingSeconds)}. {harm} "
-            + CauseOf(backlog);
+            + CauseOf(backlog, throttle);
         return HealthCheck.Warning(label + NameSuffix, reason, advice);
     }
 
@@ -115,12 +116,28 @@ internal static class BacklogCheck
         _ => directory.Space.LastMeasured?.UsableBytes,
     };
 
-    private static string CauseOf(in Backlog backlog) => backlog switch
+    private static HealthCheck Of(ClusterNode node, LogDirectory directory, Backlog backlog, string where) => Of(
+        backlog,
+        where,
+        RoomBytesOf(directory, backlog.Kind),
+        Throttle.FindHolding(node).FirstOrDefault(throttle => throttle.Kind == backlog.Kind));
+
+    private static string CauseOf(in Backlog backlog, Throttle? throttle)
     {
-        { Kind: BacklogKind.Retention } or { Urgency: > 0, IsHarmNear: true } => "The work waits for the disk",
-        { Urgency: > 0 } => "The work waits for the disk, where producers go first",
-        _ => "The disk is not what holds it back",
-    };
+        var disk = backlog switch
+        {
+            { Kind: BacklogKind.Retention } or { Urgency: > 0, IsHarmNear: true } => "The work waits for the disk",
+            { Urgency: > 0 } => "The work waits for the disk, where producers go first",
+            _ => null,
+        };
+        if (throttle is null)
+        {
+            return disk ?? "The disk is not what holds it back";
+        }
+
+        var held = $"The throttle {throttle.Key} holds it to {Resource.ShowRate(throttle.BytesPerSecond)}";
+        return disk is null ? held : $"{disk}. {held}";
+    }
 
     private static string ShowTime(double seconds) => TimeSpan.FromSeconds(Math.Clamp(seconds, 60, 1e9)) switch
     {

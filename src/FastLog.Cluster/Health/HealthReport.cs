@@ -55,8 +55,9 @@ public sealed record HealthReport(
             facts.Descriptors);
     }
 
-    /// <summary>Whether the node is ready, can check logins and is in sync: a rolling restart may go on.</summary>
-    public bool IsInSync() => Ready && IsServing() && IsCaughtUp();
+    /// <summary>Whether the node is ready, can check logins and knows that it is in sync: a rolling restart may go on.
+    /// </summary>
+    public bool IsInSync() => Ready && IsServing() && IsCaughtUp() && Passes("quorum");
 
     /// <summary>Whether no replica here lags behind a leader.</summary>
     public bool IsCaughtUp() => Passes("replicas");
@@ -67,15 +68,29 @@ public sealed record HealthReport(
     private bool Passes(string name) => Checks.All(check => check.Name != name || check.Status == HealthStatus.Ok);
 
     private static HealthCheck Controller(NodeFacts facts) => facts.ControllerId >= 0
-        ? HealthCheck.Ok("controller", $"node {facts.ControllerId} is the active controller")
-        : HealthCheck.Failed("controller", "no active controller is known", ReachControllers);
+        ? OkByMetadata(facts, "controller", $"node {facts.ControllerId} is the active controller")
+        : HealthCheck.Failed("controller", $"no active controller is known{MissedIn(facts)}", ReachControllers);
 
     // Without a majority no new epoch begins, so a node goes on knowing a controller that is gone. It stays ready,
     // since it still serves its partitions.
-    private static HealthCheck[] Quorum(NodeFacts facts) =>
-        facts is { ControllerId: >= 0, ControllerSilenceMs: > ControllerSilenceMsMax }
-            ? [HealthCheck.Failed("quorum", $"controller {facts.ControllerId} does not answer", ReachControllers)]
+    private static HealthCheck[] Quorum(NodeFacts facts)
+    {
+        var reason = $"controller {facts.ControllerId} does not answer{MissedIn(facts)}";
+        return facts is { ControllerId: >= 0, ControllerSilenceMs: > ControllerSilenceMsMax }
+            ? [HealthCheck.Failed("quorum", reason, ReachControllers)]
             : [];
+    }
+
+    private static string MissedIn(NodeFacts facts) => facts.MissedVoters.Count == 0
+        ? ""
+        : $", and these controllers send no heartbeats: {HealthCheck.Some(facts.MissedVoters)}";
+
+    // Probes must not take a node away that still serves, so these checks pass on old metadata too.
+    private static HealthCheck OkByMetadata(NodeFacts facts, string name, string reason) => HealthCheck.Ok(
+        name,
+        facts.ControllerSilenceMs > ControllerSilenceMsMax
+            ? $"as last heard {facts.ControllerSilenceMs / 1000} s ago, {reason}"
+            : reason);
 
     private static HealthCheck Registration(NodeFacts facts)
     {
@@ -88,7 +103,7 @@ public sealed record HealthReport(
                 HealthCheck.Failed(Name, "the broker is shutting down", "Start it again when it has stopped."),
             { IsFenced: true } => HealthCheck.Failed(
                 Name, "the controller counts this broker as down", "Check that its heartbeats reach the controller."),
-            _ => HealthCheck.Ok(Name, "the broker is registered and running"),
+            _ => OkByMetadata(facts, Name, "the broker is registered and running"),
         };
     }
 
@@ -104,14 +119,14 @@ public sealed record HealthReport(
     }
 
     private static HealthCheck Leaders(NodeFacts facts) => facts.Leaderless.Count == 0
-        ? HealthCheck.Ok("leaders", "every partition on this broker has a leader")
+        ? OkByMetadata(facts, "leaders", "every partition on this broker has a leader")
         : HealthCheck.Failed(
             "leaders",
             $"these partitions have no leader: {HealthCheck.Some(facts.Leaderless)}",
             "Run 'fastlog cluster health' to see why these partitions have no leader, and what to do.");
 
     private static HealthCheck Replicas(NodeFacts facts) => facts.OutOfSync.Count == 0
-        ? HealthCheck.Ok("replicas", "no replica on this broker lags behind its leader")
+        ? OkByMetadata(facts, "replicas", "no replica on this broker lags behind its leader")
         : HealthCheck.Warning(
             "replicas",
             $"these replicas are out of sync: {HealthCheck.Some(facts.OutOfSync)}",

@@ -51,6 +51,9 @@ public sealed record NodeFacts(
     /// <summary>How its work with the object store goes; null without one.</summary>
     public UploadFacts? Uploads { get; init; }
 
+    /// <summary>The voters of the quorum whose heartbeats do not arrive.</summary>
+    internal IReadOnlyList<int> MissedVoters { get; init; } = [];
+
     /// <summary>The issuers of tokens whose keys it lacks or cannot refresh, and why.</summary>
     internal IReadOnlyList<HealthCheck> KeyProblems { get; init; } = [];
 
@@ -81,11 +84,13 @@ public sealed record NodeFacts(
     /// <summary>The same for a node that does not own the descriptors of this process.</summary>
     internal static NodeFacts Read(ClusterNode node, FileDescriptors descriptors)
     {
-        var facts = new NodeFacts(node.NodeId, node.Quorum.Leader.LeaderId, ReadDirectories(node), descriptors)
+        var contact = NodeContact.Of(node);
+        var facts = new NodeFacts(node.NodeId, contact.ControllerId, ReadDirectories(node), descriptors)
         {
             IsBroker = node.Config.IsBroker,
             Ailments = [.. node.Ailments.Where(ailment => ailment.NodeId == node.NodeId)],
-            ControllerSilenceMs = node.Quorum.LeaderSilenceMs,
+            ControllerSilenceMs = contact.ControllerSilenceMs,
+            MissedVoters = [.. contact.MissedIds.Intersect(contact.VoterIds)],
             CoordinatorProblems = node.Coordinators.FindProblems(),
             KeyProblems = node.FindKeyProblems(),
             ConfigProblems = node.FindConfigProblems(),

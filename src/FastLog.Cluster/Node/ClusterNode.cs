@@ -92,6 +92,9 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     /// <summary>The queues that do not move, here and on the controllers that are no brokers.</summary>
     internal IReadOnlyList<Stall> Stalls => [.. Progress.Stalls, .. _watched?.Watch.ControllerStalls ?? []];
 
+    /// <inheritdoc cref="NodeWatch.Hearing"/>
+    internal IReadOnlyList<(int Id, bool IsHeard)> Hearing => _watched?.Watch.Hearing ?? [];
+
     /// <summary>The last figures of one of <see cref="AllDirectories"/>.</summary>
     internal DirectorySurvey SurveyOf(LogDirectory directory) =>
         Progress.Surveys.First(survey => survey.Directory == directory);

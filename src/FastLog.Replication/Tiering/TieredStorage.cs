@@ -74,6 +74,9 @@ public sealed class TieredStorage : IAsyncDisposable
 
     internal StoreOwnership Ownership => _tiering.Ownership;
 
+    /// <summary>How long ago an upload last waited for the configured rate; infinite if none has.</summary>
+    internal double ThrottledAgoMs => _tiering.Quota.HeldAgoMs;
+
     /// <inheritdoc cref="TieringContext.Uploads"/>
     internal QueueProgress Uploads => _tiering.Uploads;
 

@@ -30,6 +30,8 @@ public sealed partial class LogCleaner
         // The threads of earlier crews. Each is forgotten once it has ended, so that no chain of them grows.
         private readonly List<Hand> _leaving;
 
+        private double _heldUntilMs = double.NegativeInfinity;
+
         /// <param name="owner">Who looks for logs.</param>
         /// <param name="options">How to clean.</param>
         /// <param name="before">Who cleaned so far, and has been told to stop.</param>
@@ -48,6 +50,8 @@ public sealed partial class LogCleaner
         public CleanerOptions Options { get; }
 
         /// <summary>Whether a thread of the directory cleans, or waits for a seat to look.</summary>
+        public double HeldUntilMs => Volatile.Read(ref _heldUntilMs);
+
         public bool IsAtWorkIn(LogDirectory directory)
         {
             lock (_lock)
@@ -167,7 +171,13 @@ public sealed partial class LogCleaner
         {
             var (perSecond, nowMs) = (Options.IoBytesPerSecondMax, _owner._time.GetElapsedTime(0).TotalMilliseconds);
             _quota.Take(bytes, perSecond, nowMs);
-            return TimeSpan.FromMilliseconds(Math.Min(_quota.WaitMs(perSecond, nowMs), PauseMsMax));
+            var pauseMs = Math.Min(_quota.WaitMs(perSecond, nowMs), PauseMsMax);
+            if (pauseMs > 0)
+            {
+                Volatile.Write(ref _heldUntilMs, nowMs + pauseMs);
+            }
+
+            return TimeSpan.FromMilliseconds(pauseMs);
         }
     }
 

@@ -94,6 +94,10 @@ public sealed partial class LogCleaner : IDisposable
         crew?.Wait();
     }
 
+    /// <summary>How long ago the last pause for the configured rate ended; infinite if there was none.</summary>
+    internal double ThrottledAgoMs =>
+        _time.GetElapsedTime(0).TotalMilliseconds - (Volatile.Read(ref _crew)?.HeldUntilMs ?? double.NegativeInfinity);
+
     /// <summary>What the cleaner has yet to do in a directory; nothing while it rests. It needs no disk.</summary>
     internal CleanerBacklog BacklogIn(LogDirectory directory) =>
         CleanerBacklog.Of(Volatile.Read(ref _crew)?.IsAtWorkIn(directory) == true ? directory.Logs : []);

@@ -60,6 +60,18 @@ public sealed class BacklogCheckTests
         BacklogCheck.Of(Uploads with { Urgency = 1, IsHarmNear = false }, "/data", roomBytes: null).Reason,
         StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData(0, "in 5 hours. The throttle some.rate holds it to 2.0 MB/s")]
+    [InlineData(2, "The work waits for the disk. The throttle some.rate holds it to 2.0 MB/s")]
+    public void A_warning_names_the_throttle_that_holds_the_work_back(int urgency, string end)
+    {
+        var throttle = new Throttle(BacklogKind.Uploads, "some.rate", 2e6, "its uploads");
+
+        var check = BacklogCheck.Of(Uploads with { Urgency = urgency }, "/data", 90_000_000_000, throttle);
+
+        Assert.EndsWith(end, check.Reason, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_backlog_that_the_disk_does_in_a_moment_gets_no_warning() =>
         Assert.False(BacklogCheck.KeepsGrowing(Uploads with { SizeInBytes = 240_000, LastingGrowth = 1_000 }));

@@ -72,6 +72,17 @@ public sealed class HealthReportTests
     }
 
     [Fact]
+    public void A_node_without_a_controller_stays_ready_but_does_not_claim_to_be_in_sync()
+    {
+        var report = HealthReport.Of(Well with { ControllerSilenceMs = 30_000, MissedVoters = [2, 3] });
+
+        var reasons = report.Checks.ToDictionary(check => check.Name, check => check.Reason);
+        Assert.Equal((HealthStatus.Failed, true, false), (report.Status, report.Ready, report.IsInSync()));
+        Assert.Equal("controller 2 does not answer, and these controllers send no heartbeats: 2, 3", reasons["quorum"]);
+        Assert.Equal("as last heard 30 s ago, every partition on this broker has a leader", reasons["leaders"]);
+    }
+
+    [Fact]
     public void A_controller_needs_no_registration_as_a_broker() =>
         Assert.Equal(HealthStatus.Ok, HealthReport.Of(Well with { IsBroker = false, Registration = null }).Status);
 
