@@ -36,9 +36,10 @@ internal sealed partial class AdvisedOperator(
     [GeneratedRegex("'fastlog (cluster skip-damage[^']* --execute)'")]
     private static partial Regex SkipAdvice();
 
-    // How full or how busy this machine's disk is says nothing of the cluster.
+    // How full or how busy this machine is, and how far its consumers are, says nothing of the cluster.
     private async Task<List<Check>> FindComplaintsAsync() => (await RunAsync<Report>("cluster health --wait 2")).Checks
-        .FindAll(check => check.Status != "ok" && check.Name is not ("disk-space" or "disk-saturated"));
+        .FindAll(check => check.Status != "ok"
+            && check.Name is not ("disk-space" or "disk-saturated" or "capacity" or "group"));
 
     private async Task FollowAsync(Check check)
     {

@@ -2,16 +2,14 @@ using System.CommandLine;
 using System.Diagnostics;
 using FastLog.Client;
 using FastLog.Cluster.Health;
+using FastLog.Operations.Presence;
 
 namespace FastLog.Server.Commands.Health;
 
 /// <summary><c>fastlog cluster safe-to-stop</c>: tells a rolling restart when to go on.</summary>
 internal static class SafeToStopCommand
 {
-    private const int AnswerTimeoutMs = 10_000;
-
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan SignOfLifeTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>The command.</summary>
     public static Command Create()
@@ -54,26 +52,29 @@ internal static class SafeToStopCommand
     }
 
     /// <summary>Checks once. What is not known to be safe is not safe.</summary>
-    public static async Task<CheckReport> CheckAsync(
-        ClientOptions options, int nodeId, CancellationToken cancellationToken)
-    {
-        await using var admin = new AdminClient(
-            options with { RequestTimeoutMs = AnswerTimeoutMs, ApiTimeoutMs = AnswerTimeoutMs });
-        try
-        {
-            return CheckReport.Of(await ReadAsync(admin, nodeId, cancellationToken).ConfigureAwait(false));
-        }
-        catch (KafkaException e)
-        {
-            return CheckReport.Of([HealthCheck.Failed("cluster", e.Message, ClusterHealthCommand.UnansweredAdvice)]);
-        }
-    }
+    public static Task<CheckReport> CheckAsync(
+        ClientOptions options, int nodeId, CancellationToken cancellationToken) =>
+        ClusterProbe.RunAsync(
+            options,
+            "cluster",
+            async (admin, attendance, token) =>
+                CheckReport.Of(await ReadAsync(admin, attendance, nodeId, token).ConfigureAwait(false)),
+            cancellationToken);
 
     private static async Task<IReadOnlyList<HealthCheck>> ReadAsync(
-        AdminClient admin, int nodeId, CancellationToken cancellationToken)
+        AdminClient admin, Attendance attendance, int nodeId, CancellationToken cancellationToken)
     {
-        var brokers = await admin.DescribeBrokersAsync(cancellationToken).ConfigureAwait(false);
-        var quorum = await admin.DescribeQuorumAsync(cancellationToken).ConfigureAwait(false);
+        if (PresenceChecks.NoController(attendance, new Causes()) is { } lost)
+        {
+            return [lost];
+        }
+
+        if (attendance.Quorum is not { } quorum)
+        {
+            return [PresenceChecks.Undescribed(attendance.QuorumFailure!) with { Name = "cluster" }];
+        }
+
+        var brokers = attendance.Brokers;
         int[] known =
         [
             .. brokers.Select(broker => broker.NodeId)
@@ -84,10 +85,10 @@ internal static class SafeToStopCommand
             return [HealthCheck.Failed("node", $"there is no node {nodeId}", $"Nodes: {HealthCheck.Some(known)}.")];
         }
 
-        var others = brokers.Where(broker => broker.NodeId != nodeId).ToList();
-        var answers = await Task.WhenAll(others.Select(broker => AnswersAsync(admin, broker, cancellationToken)))
-            .ConfigureAwait(false);
-        var checks = new StopChecks(nodeId, [.. others.Where((_, index) => !answers[index]).Select(one => one.NodeId)]);
+        // A node that has just died is still listed as in sync.
+        var away = brokers.Where(broker => attendance.StatusOf(broker) != BrokerStatus.Running)
+            .Select(broker => broker.NodeId);
+        var checks = new StopChecks(nodeId, [.. away.Union(attendance.MissingVoters).Except([nodeId])]);
 
         // A broker that is not listed may only lack this listener.
         if (brokers.Any(broker => broker.NodeId == nodeId && broker.IsFenced))
@@ -98,28 +99,5 @@ internal static class SafeToStopCommand
         var topics = await admin.ListTopicsAsync(cancellationToken).ConfigureAwait(false);
         var partitions = await PartitionState.ReadAsync(admin, topics, cancellationToken).ConfigureAwait(false);
         return [checks.Quorum(quorum), .. checks.Partitions(partitions)];
-    }
-
-    // A broker that has just died is still listed as in sync.
-    private static async Task<bool> AnswersAsync(
-        AdminClient admin, BrokerDescription broker, CancellationToken cancellationToken)
-    {
-        if (broker.IsFenced)
-        {
-            return false;
-        }
-
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(SignOfLifeTimeout);
-        try
-        {
-            await admin.DescribeLogDirsAsync(broker.NodeId, [], limit.Token).ConfigureAwait(false);
-            return true;
-        }
-        catch (Exception e)
-            when (e is KafkaException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
-        {
-            return false;
-        }
     }
 }

@@ -8,7 +8,7 @@ namespace FastLog.Server.Commands.Health;
 /// something that has no redundancy even with all other nodes well.
 /// </summary>
 /// <param name="nodeId">The node.</param>
-/// <param name="away">The brokers that are fenced or do not answer.</param>
+/// <param name="away">The nodes that are fenced, are cut off or do not answer.</param>
 internal sealed class StopChecks(int nodeId, IReadOnlyCollection<int> away)
 {
     // A voter that follows fetches twice a second. One that has just died must not count.

@@ -20,8 +20,10 @@ internal static class TableChecks
         }
         catch (KafkaException e)
         {
-            const string Advice = $"Check that topic {TableLedger.Topic} is online, and that this user has Read on it.";
-            return [HealthCheck.Warning(Name, $"the tables were not checked: {e.Message}", Advice)];
+            var advice = Unanswered.IsRefusal(e)
+                ? $"Give this user Read on topic {TableLedger.Topic}."
+                : $"Check that topic {TableLedger.Topic} is online.";
+            return [HealthCheck.Warning(Name, $"the tables were not checked: {e.Message}", advice)];
         }
     }
 

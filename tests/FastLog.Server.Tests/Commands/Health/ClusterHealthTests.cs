@@ -31,6 +31,7 @@ public sealed class ClusterHealthTests : IAsyncLifetime
             && Has(checks, HealthStatus.Failed, "1 of 2 partitions have no leader: t-0")
             && Has(checks, HealthStatus.Warning, "u-0")
             && checks.Where(check => check is { Status: > HealthStatus.Ok, CausedBy: null, Name: not "disk-space" })
+                .Where(check => check.Name != "capacity")
                 .Select(check => check.Name).SequenceEqual(["brokers"])
             && (seen = CheckReport.Of(checks)).Status == HealthStatus.Failed);
         var shown = new StringWriter();
@@ -39,8 +40,9 @@ public sealed class ClusterHealthTests : IAsyncLifetime
         Assert.Contains("\"causedBy\": \"brokers\"", CommandOutput.ToJson(seen), StringComparison.Ordinal);
 
         await _cluster.StartAsync(3);
-        // How full the disk is under the tests is not theirs to judge.
-        await UntilAsync(checks => checks.All(check => check.Status == HealthStatus.Ok || check.Name == "disk-space"));
+        // How full the disk and the cores are under the tests is not theirs to judge.
+        await UntilAsync(checks =>
+            checks.All(check => check.Status == HealthStatus.Ok || check.Name is "disk-space" or "capacity"));
     }
 
     [Fact]
