@@ -109,7 +109,7 @@ internal sealed class BackgroundConsole : IAsyncDisposable
     }
 
     private static HealthRow RowOf(HealthCheck check) =>
-        new(check.Name, $"{check.Status}", check.Reason, check.Advice, check.CausedBy);
+        new(check.Name, $"{check.Status}", check.Reason, check.Advice, check.CausedBy, check.Subject);
 
     private static Func<HttpReader, Task<HttpAccess>>? GuardOf(BrokerServer server)
     {

@@ -8,14 +8,17 @@ using Microsoft.AspNetCore.Routing;
 namespace FastLog.WebConsole.Api;
 
 /// <summary>A broker, alive or not. 'controller' is null unless it is a voter too. 'heardAtMs' is when the active
-/// controller last heard from it. Of a fenced broker the disks are as another one last copied them.</summary>
+/// controller last heard from it. Of a fenced broker the disks are as another one last copied them.
+/// 'stale' and 'unanswered' are as for the cluster.</summary>
 internal sealed record BrokerState(
     BrokerRow Broker,
     ControllerRow? Controller,
     long? HeardAtMs,
     int UnderReplicated,
     int Offline,
-    IReadOnlyList<DiskRow> Disks);
+    IReadOnlyList<DiskRow> Disks,
+    bool Stale,
+    int Unanswered);
 
 /// <summary>A partition of which a broker has a replica. Its leader is -1 while it is offline.</summary>
 internal sealed record ReplicaRow(
@@ -61,7 +64,9 @@ internal static class BrokerApi
             copy is null
                 ? disks
                 : [.. copy.Disks.Select(disk =>
-                    new DiskRow(id, disk.Path, disk.TotalBytes >= 0, disk.LogBytes, disk.TotalBytes, disk.FreeBytes))]);
+                    new DiskRow(id, disk.Path, disk.TotalBytes >= 0, disk.LogBytes, disk.TotalBytes, disk.FreeBytes))],
+            view.Attendance.IsStale,
+            view.CountUnanswered(partition => partition.Replicas.Contains(id)));
     }
 
     /// <summary>Gives a broker's traffic and latencies of the last hour; of a dead one up to its end.</summary>
@@ -88,9 +93,10 @@ internal static class BrokerApi
     public static async Task<Paged<ClientRow>> ClientsAsync(
         Session session, int id, [AsParameters] PageQuery query, CancellationToken cancellationToken)
     {
-        var connections = Find(await session.ClusterAsync(), id).Fenced
-            ? []
-            : await session.Admin.ListConnectionsAsync(id, cancellationToken);
+        var view = await session.ClusterAsync();
+        var connections = view.Running.Contains(Find(view, id).Id)
+            ? await session.Admin.ListConnectionsAsync(id, cancellationToken)
+            : [];
         return query.Cut(
             from open in connections
             group open by (open.ClientId, open.Principal, open.Host, open.SoftwareName, open.SoftwareVersion) into same
@@ -126,7 +132,7 @@ internal static class BrokerApi
     internal static async Task<BrokerHistoryDescription> ReadHistoryAsync(
         Session session, ClusterView view, int id, long afterMs, CancellationToken cancellationToken)
     {
-        var own = Find(view, id).Fenced
+        var own = !view.Running.Contains(Find(view, id).Id)
             ? null
             : await Optional.ReadAsync(token => AskAsync(id, token), cancellationToken);
         return own

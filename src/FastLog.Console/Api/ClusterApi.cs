@@ -1,5 +1,6 @@
 using FastLog.Client;
 using FastLog.Operations;
+using FastLog.Operations.Presence;
 using FastLog.WebConsole.Collecting;
 using FastLog.WebConsole.Sessions;
 using FastLog.WebConsole.Views;
@@ -9,7 +10,9 @@ using Microsoft.AspNetCore.Routing;
 
 namespace FastLog.WebConsole.Api;
 
-/// <summary>The cluster. The counts are of the topics that the user may describe.</summary>
+/// <summary>The cluster. The counts are of the topics that the user may describe. 'stale' means that no
+/// controller is active, so that they may be out of date. 'unanswered' counts the partitions whose leader is silent,
+/// and which are not among the offline ones yet.</summary>
 internal sealed record ClusterState(
     string? Id,
     int Topics,
@@ -18,7 +21,12 @@ internal sealed record ClusterState(
     int Offline,
     IReadOnlyList<BrokerRow> Brokers,
     IReadOnlyList<ControllerRow> Controllers,
-    IReadOnlyList<DiskRow> Disks);
+    IReadOnlyList<DiskRow> Disks,
+    bool Stale,
+    int Unanswered);
+
+/// <summary>Whether the metadata may be out of date because no controller is active, and why none is.</summary>
+internal sealed record Freshness(bool Stale, string? Cause);
 
 /// <summary>A value that a client has pushed (KIP-714).</summary>
 internal sealed record ClientMetric(string Name, string Labels, double? Value);
@@ -31,6 +39,7 @@ internal static class ClusterApi
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapGet("/cluster", DescribeAsync);
+        api.MapGet("/cluster/freshness", FreshnessAsync);
         api.MapGet("/events", EventsAsync);
         api.MapGet("/traffic", TrafficAsync);
         api.MapGet("/transactions", TransactionsAsync);
@@ -50,8 +59,14 @@ internal static class ClusterApi
             view.Topics.Sum(topic => topic.Offline),
             view.Brokers,
             view.Controllers,
-            view.Disks);
+            view.Disks,
+            view.Attendance.IsStale,
+            view.CountUnanswered(_ => true));
     }
+
+    /// <summary>Says whether a controller keeps the metadata up to date. It reads no topics.</summary>
+    public static async Task<Freshness> FreshnessAsync(Session session) =>
+        LostQuorum.Of(await session.AttendanceAsync()) is { } lost ? new(true, lost.Cause) : new(false, null);
 
     /// <summary>Lists the recent events of the cluster, the newest first.</summary>
     public static async Task<Paged<ClusterEvent>> EventsAsync(

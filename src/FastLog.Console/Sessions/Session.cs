@@ -3,6 +3,7 @@ using FastLog.Client;
 using FastLog.Operations.Groups;
 using FastLog.Operations.Mirrors;
 using FastLog.Operations.Moves;
+using FastLog.Operations.Presence;
 using FastLog.Schemas.Rest;
 using FastLog.Security.Properties;
 using FastLog.WebConsole.Api;
@@ -71,6 +72,8 @@ internal sealed class Session(string? user, ConsumerOptions options)
         new(context.Features.Get<Session>() ?? throw ApiException.NoLogin());
 
     public Task<ClusterView> ClusterAsync() => Resume().ClusterAsync();
+
+    public Task<Attendance> AttendanceAsync() => Resume().AttendanceAsync();
 
     public Task<IReadOnlyList<GroupListing>> GroupsAsync() => Resume().GroupsAsync();
 

@@ -2,6 +2,7 @@ using FastLog.Client;
 using FastLog.Operations;
 using FastLog.Operations.Groups;
 using FastLog.Operations.Mirrors;
+using FastLog.Operations.Presence;
 using FastLog.Schemas.Rest;
 using FastLog.WebConsole.Api;
 using FastLog.WebConsole.Views;
@@ -12,7 +13,7 @@ namespace FastLog.WebConsole.Sessions;
 internal sealed class SessionReads(ConsumerOptions options, SchemaRegistryClient? registry) : IAsyncDisposable
 {
     private readonly Cached<ClusterView> _cluster = new(view => view.PartitionsCount);
-    private readonly Cached<IReadOnlyList<BrokerDescription>> _brokers = new(brokers => brokers.Count);
+    private readonly Cached<Attendance> _attendance = new(attendance => attendance.Brokers.Count);
     private readonly Cached<IReadOnlyList<GroupListing>> _groups = new(groups => groups.Count);
     private readonly Cached<IReadOnlyList<SurveyedGroup>> _lags = new(groups => groups.Count);
     private readonly Cached<TopicActivity> _activity = new(activity => activity.Cost);
@@ -40,21 +41,26 @@ internal sealed class SessionReads(ConsumerOptions options, SchemaRegistryClient
 
     private CancellationToken Ended => _ended.Token;
 
-    /// <summary>A large cluster's view is kept for long, but not beyond a broker's death or return.</summary>
+    /// <summary>A large cluster's view is kept for long, but not beyond a node's death or return.</summary>
     public async Task<ClusterView> ClusterAsync()
     {
+        var attendance = await AttendanceAsync();
         var view = await ReadAsync();
-        var brokers = await _brokers.GetAsync(() => Admin.DescribeBrokersAsync(Ended));
-        if (brokers.Where(one => !one.IsFenced).Select(one => one.NodeId).ToHashSet().SetEquals(view.Running))
+        if (view.Agrees(attendance))
         {
             return view;
         }
 
         _cluster.Expire();
+        Health.Expire();
         return await ReadAsync();
 
-        Task<ClusterView> ReadAsync() => _cluster.GetAsync(() => ClusterView.ReadAsync(_listing, Ended));
+        Task<ClusterView> ReadAsync() => _cluster.GetAsync(() => ClusterView.ReadAsync(_listing, attendance, Ended));
     }
+
+    /// <summary>Which nodes answer. Every view of the cluster waits for this, so slow nodes get little time.</summary>
+    public Task<Attendance> AttendanceAsync() =>
+        _attendance.GetAsync(() => RollCall.TakeAsync(_listing, RollCall.BriefWait, TimeProvider.System, Ended));
 
     public Task<IReadOnlyList<GroupListing>> GroupsAsync() =>
         _groups.GetAsync(() => Admin.ListGroupsAsync(cancellationToken: Ended));
@@ -71,6 +77,7 @@ internal sealed class SessionReads(ConsumerOptions options, SchemaRegistryClient
 
     public void Expire()
     {
+        _attendance.Expire();
         _cluster.Expire();
         _groups.Expire();
         _lags.Expire();

@@ -3,6 +3,7 @@ using FastLog.Client;
 using FastLog.Operations;
 using FastLog.Operations.Mirrors;
 using FastLog.Operations.Moves;
+using FastLog.Operations.Presence;
 
 namespace FastLog.WebConsole.Views;
 
@@ -28,16 +29,26 @@ internal sealed record TopicRow(
     public MirrorStatus? Mirror { get; init; }
 }
 
-/// <summary>A broker, and what it holds of the topics that the user may see.</summary>
+/// <summary>A broker, and what it holds of the topics that the user may see. 'fenced' is what the metadata says.
+/// 'status' is Running, Down, CutOff (from the controllers), Silent (it answers nobody, but is not fenced yet) or
+/// Unreached (only this console gets no answer).</summary>
 internal sealed record BrokerRow(
-    int Id, string Address, string? Rack, bool Fenced, bool Cordoned, int Leaders, int Replicas, string? Version);
+    int Id,
+    string Address,
+    string? Rack,
+    bool Fenced,
+    bool Cordoned,
+    int Leaders,
+    int Replicas,
+    string? Version,
+    string Status);
 
 /// <summary>A log directory, or the folder of a broker's journals, and its file system.</summary>
 internal sealed record DiskRow(
     int Broker, string Path, bool Online, long LogBytes, long TotalBytes, long FreeBytes, bool Journal = false);
 
 /// <summary>A voter of the metadata quorum, and how many records it is behind. It is offline when the leader has
-/// not heard from it for some seconds.</summary>
+/// not heard from it for some seconds, or when no broker hears it. Without a leader the lag is null.</summary>
 internal sealed record ControllerRow(int Id, bool Leader, long? Lag, bool Offline, string? Version);
 
 /// <summary>The whole cluster as one user sees it. Disks and controllers take the right to describe it.</summary>
@@ -49,32 +60,49 @@ internal sealed record ClusterView(
     IReadOnlyList<TopicRow> Topics,
     IReadOnlyList<TopicMetadata> Metadata,
     ReplicaSizes Sizes,
-    IReadOnlyDictionary<int, long> HeardAtMs)
+    IReadOnlyDictionary<int, long> HeardAtMs,
+    Attendance Attendance)
 {
     /// <summary>A follower of the quorum fetches twice a second.</summary>
     private const long SilenceMsMax = 5_000;
 
     public int PartitionsCount { get; } = Topics.Sum(topic => topic.Partitions);
 
-    public IEnumerable<int> Running => Brokers.Where(broker => !broker.Fenced).Select(broker => broker.Id);
+    /// <summary>The brokers that can be asked.</summary>
+    public IEnumerable<int> Running => RunningIn(Attendance);
 
-    public static async Task<ClusterView> ReadAsync(AdminClient admin, CancellationToken cancellationToken)
+    /// <summary>Counts the partitions whose leader is silent, which the metadata does not show as offline.</summary>
+    public int CountUnanswered(Func<PartitionMetadata, bool> isCounted)
     {
-        // Brokers first: one that is fenced meanwhile then has the view read again.
-        var brokers = await admin.DescribeBrokersAsync(cancellationToken);
+        var silent = Attendance.BrokersThatAre(BrokerStatus.Silent);
+        return silent.Count == 0 ? 0 : Metadata.Sum(topic =>
+            topic.Partitions.Count(partition => silent.Contains(partition.LeaderId) && isCounted(partition)));
+    }
+
+    /// <summary>Whether a later roll call has found the nodes as this view shows them.</summary>
+    public bool Agrees(Attendance later) =>
+        later.IsStale == Attendance.IsStale
+        && later.MissingVoters.SequenceEqual(Attendance.MissingVoters)
+        && later.Brokers.Select(broker => (broker.NodeId, $"{later.StatusOf(broker)}"))
+            .SequenceEqual(Brokers.Select(broker => (broker.Id, broker.Status)));
+
+    /// <param name="admin">The client that has taken the roll.</param>
+    /// <param name="attendance">The roll.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    public static async Task<ClusterView> ReadAsync(
+        AdminClient admin, Attendance attendance, CancellationToken cancellationToken)
+    {
         var topics = await admin.ListTopicsAsync(cancellationToken);
         var cluster = await admin.DescribeClusterAsync(cancellationToken);
         var versions = await admin.ListVersionsAsync(cancellationToken);
-        var askingQuorum = Optional.ReadAsync(admin.DescribeQuorumAsync, cancellationToken);
-        var directories = await ReadDirectoriesAsync(
-            admin, cluster.Brokers.Select(broker => broker.NodeId), null, cancellationToken);
+        var directories = await ReadDirectoriesAsync(admin, RunningIn(attendance), null, cancellationToken);
         var sizes = new ReplicaSizes(directories);
         var partitions = topics.SelectMany(topic => topic.Partitions).ToList();
-        var quorum = await askingQuorum;
+        var quorum = attendance.Quorum;
         return new(
             cluster.ClusterId,
             [
-                .. brokers.Select(broker => new BrokerRow(
+                .. attendance.Brokers.Select(broker => new BrokerRow(
                     broker.NodeId,
                     broker.Endpoint.ToString(),
                     broker.Rack,
@@ -82,16 +110,18 @@ internal sealed record ClusterView(
                     broker.IsCordoned,
                     partitions.Count(partition => partition.LeaderId == broker.NodeId),
                     partitions.Count(partition => partition.Replicas.Contains(broker.NodeId)),
-                    versions.GetValueOrDefault(broker.NodeId))),
+                    versions.GetValueOrDefault(broker.NodeId),
+                    $"{attendance.StatusOf(broker)}")),
             ],
-            [.. quorum?.Voters.Select(voter => RowOf(voter, quorum, versions.GetValueOrDefault(voter.NodeId))) ?? []],
+            [.. ControllersOf(attendance, versions)],
             [.. directories.GroupBy(directory => directory.BrokerId).SelectMany(DisksOf)],
             [.. topics.Select(topic => RowOf(topic, sizes))],
             topics,
             sizes,
             (quorum?.Voters.Concat(quorum.Observers) ?? []).Where(node => node.LastFetchMs >= 0)
                 .GroupBy(node => node.NodeId, node => node.LastFetchMs)
-                .ToDictionary(node => node.Key, node => node.Max()));
+                .ToDictionary(node => node.Key, node => node.Max()),
+            attendance);
     }
 
     public static async Task<IReadOnlyList<LogDirectoryDescription>> ReadDirectoriesAsync(
@@ -119,12 +149,27 @@ internal sealed record ClusterView(
     public static long? SizeOf(string topic, PartitionMetadata partition, ReplicaSizes sizes) =>
         sizes.Of(new(topic, partition.Index), partition) is >= 0 and var size ? size : null;
 
-    private static ControllerRow RowOf(QuorumReplica voter, QuorumDescription quorum, string? version) => new(
-        voter.NodeId,
-        voter.NodeId == quorum.LeaderId,
-        voter.LogEndOffset < 0 ? null : Math.Max(0, quorum.HighWatermark - voter.LogEndOffset),
-        quorum.Voters.Max(other => other.LastFetchMs) - voter.LastFetchMs > SilenceMsMax,
-        version);
+    private static IEnumerable<int> RunningIn(Attendance attendance) =>
+        attendance.Brokers.Where(broker => !broker.IsFenced).Select(one => one.NodeId).Where(attendance.HasAnswered);
+
+    private static IEnumerable<ControllerRow> ControllersOf(
+        Attendance attendance, IReadOnlyDictionary<int, string> versions)
+    {
+        var missing = attendance.MissingVoters;
+        if (attendance.IsStale)
+        {
+            return attendance.VoterIds.Select(
+                id => new ControllerRow(id, Leader: false, null, missing.Contains(id), versions.GetValueOrDefault(id)));
+        }
+
+        return attendance.Quorum is not { } quorum ? [] : quorum.Voters.Select(voter => new ControllerRow(
+            voter.NodeId,
+            voter.NodeId == quorum.LeaderId,
+            voter.LogEndOffset < 0 ? null : Math.Max(0, quorum.HighWatermark - voter.LogEndOffset),
+            missing.Contains(voter.NodeId)
+                || quorum.Voters.Max(other => other.LastFetchMs) - voter.LastFetchMs > SilenceMsMax,
+            versions.GetValueOrDefault(voter.NodeId)));
+    }
 
     private static IEnumerable<DiskRow> DisksOf(IGrouping<int, LogDirectoryDescription> broker) =>
         broker.Select(RowOf).Concat(broker.Select(directory => directory.Journal).OfType<JournalVolume>()

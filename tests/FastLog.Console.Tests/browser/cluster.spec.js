@@ -173,3 +173,38 @@ test("a lost broker leads from the overview to its partitions", async ({ page, u
   await user.click("Groups");
   await expect(user.rows("Backlogs").first()).toContainText("Node 3 is down");
 });
+
+test("a lost majority comes first, as on the command line, and nothing stale looks well", async ({ page, user }) => {
+  nodes[1].child.kill("SIGKILL");
+  await nodes[1].child.ended;
+  await page.goto(first.url);
+  const cause = "odes 2 and 3 do not answer, so the controllers have no majority";
+  const finding = page.getByRole("article").first();
+  await expect(finding).toContainText(`Failed: quorumN${cause}`);
+  await expect(finding).toContainText(/still serve.*metadata is out of date.*What to do: Start nodes 2 and 3\./);
+  await expect(finding).not.toContainText("Describe");
+  await user.sees(/Brokers running 1 of 3.*Under-replicated At least.*Offline partitions At least/);
+  await expect(user.rows("Brokers")).toHaveText([/Running/, /No answer|Down/, /Down/]);
+  await expect(user.rows("Controllers")).toHaveText([/No leader/, /Down/, /Down/]);
+  await user.sees("counts in this console may be out of date");
+  await user.inspect("lost-majority");
+
+  // The same findings in the same order, but for the age of the metadata and the figures of this machine.
+  const namesOf = (checks) => checks.map(({ name, causedBy }) => `${name} ${causedBy ?? ""}`);
+  await eventually(async () => {
+    const command = first.client("cluster", "health", "--json");
+    expect(await command.ended).toBe(1);
+    const { checks } = JSON.parse(command.output);
+    const shown = await first.api("GET", "cluster/health");
+    expect(namesOf(shown)).toEqual(namesOf(checks));
+    expect(shown[0].reason).toBe(checks[0].reason);
+  });
+
+  await user.click("Topics");
+  await user.sees(new RegExp(`may be out of date.*${cause}`));
+  await user.click("Cluster");
+  await expect(user.rows("Brokers").first()).toContainText("Running");
+  first.child.kill("SIGKILL");
+  await expect(user.rows("Brokers")).toHaveText(Array(3).fill(/Unknown/));
+  await user.sees("This is the last that was known.");
+});

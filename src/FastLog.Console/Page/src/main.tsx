@@ -10,7 +10,7 @@ import "./styles/parts.css";
 import { Broker } from "./views/broker";
 import { Capacity } from "./views/capacity";
 import { ClientMetrics, Transactions } from "./views/clients";
-import { Cluster } from "./views/cluster";
+import { Cluster, Staleness } from "./views/cluster";
 import { Events } from "./views/events";
 import { Group, Groups } from "./views/groups";
 import { Login, logOut, onSessionEnd, restoreView } from "./views/login";
@@ -112,6 +112,7 @@ function Frame({ session }: { session: Session }) {
           </div>
         </aside>
         <main class="stack" key={view} ref={main} tabIndex={-1}>
+          <Staleness />
           {!current ? (
             <Heading title="No such page" about="Choose a section from the menu." />
           ) : current.One && query.id ? (

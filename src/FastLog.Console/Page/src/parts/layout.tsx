@@ -148,6 +148,7 @@ export function Loaded<T>({ answer, children }: { answer: Answer<T>; children: (
   return (
     <>
       <Problem error={answer.error} retry={refresh} />
+      {answer.error && answer.data && <p class="muted">This is the last that was known. It may be out of date.</p>}
       {answer.data ? children(answer.data) : !answer.error && <p class="empty">Loading…</p>}
     </>
   );

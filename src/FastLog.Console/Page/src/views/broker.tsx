@@ -4,16 +4,24 @@ import { Badge, Heading, Loaded, Replicas, Stat, Tabs } from "../parts/layout";
 import { List } from "../parts/tables";
 import { link } from "../route";
 import { Cordon } from "./balancing";
-import { type BrokerRow, type Controller, type Disk, Disks, roleOf, State, withInternal } from "./cluster";
+import {
+  type BrokerRow,
+  type Controller,
+  type Disk,
+  Disks,
+  roleOf,
+  State,
+  type Troubles,
+  TroubleStats,
+  withInternal,
+} from "./cluster";
 import { Configs } from "./configs";
 import { Traffic } from "./traffic";
 
-type BrokerState = {
+type BrokerState = Troubles & {
   broker: BrokerRow;
   controller: Controller | null;
   heardAtMs: number | null;
-  underReplicated: number;
-  offline: number;
   disks: Disk[];
 };
 type Replica = {
@@ -27,6 +35,8 @@ type Replica = {
 type Client = Record<"clientId" | "principal" | "software", string | null> &
   Record<"connections" | "requests" | "receivedBytes" | "sentBytes", number> & { host: string };
 
+const isGone = ({ fenced, status }: BrokerRow) => fenced || status === "Silent";
+
 export function Broker({ id }: { id: string }) {
   const path = `brokers/${encodeURIComponent(id)}`;
   const answer = useApi<BrokerState>(path);
@@ -39,7 +49,7 @@ export function Broker({ id }: { id: string }) {
         about={
           broker && (
             <>
-              <State {...broker} /> {broker.address}
+              <State {...broker} status={answer.error ? "Unknown" : broker.status} /> {broker.address}
               {broker.rack && ` · rack ${broker.rack}`}
             </>
           )
@@ -64,7 +74,7 @@ export function Broker({ id }: { id: string }) {
                 Overview: <Overview path={path} {...state} />,
                 Partitions: <Partitions path={path} />,
                 Clients: <Clients path={path} {...state.broker} />,
-                Configuration: state.broker.fenced ? (
+                Configuration: isGone(state.broker) ? (
                   <p class="card empty">Only a broker that runs can tell its configuration.</p>
                 ) : (
                   <Configs type="broker" name={id} />
@@ -97,7 +107,7 @@ const Fenced = ({ broker, heardAtMs, offline }: BrokerState) => (
   </div>
 );
 
-function Overview({ path, broker, controller, underReplicated, offline, disks }: BrokerState & { path: string }) {
+function Overview({ path, broker, controller, disks, ...troubles }: BrokerState & { path: string }) {
   const href = link("cluster", { id: broker.id, tab: "partitions" });
   return (
     <>
@@ -108,23 +118,18 @@ function Overview({ path, broker, controller, underReplicated, offline, disks }:
         <Stat label="Replicas" note={withInternal} href={href}>
           {count(broker.replicas)}
         </Stat>
-        <Stat label="Under-replicated" note={withInternal} tone={underReplicated ? "warn" : undefined} href={href}>
-          {count(underReplicated)}
-        </Stat>
-        <Stat label="Offline partitions" note={withInternal} tone={offline ? "bad" : undefined} href={href}>
-          {count(offline)}
-        </Stat>
+        <TroubleStats {...troubles} hrefOf={() => href} />
         {controller && (
           <Stat label="Controller" tone={controller.offline ? "bad" : undefined}>
-            {roleOf(controller)}
+            {roleOf(controller, troubles.stale)}
           </Stat>
         )}
       </div>
-      {broker.fenced && <h2>Before it went down</h2>}
+      {isGone(broker) && <h2>Before it went down</h2>}
       <Traffic
         path={`${path}/traffic`}
         empty={
-          broker.fenced
+          isGone(broker)
             ? "No other broker has a copy of its charts."
             : "No samples yet. A FastLog broker takes one every five seconds, unless its console is off."
         }
@@ -156,11 +161,11 @@ const Partitions = ({ path }: { path: string }) => (
   />
 );
 
-const Clients = ({ path, fenced }: BrokerRow & { path: string }) => (
+const Clients = ({ path, ...broker }: BrokerRow & { path: string }) => (
   <List<Client>
     label="clients"
     path={`${path}/clients`}
-    empty={fenced ? "A broker that is down has no clients." : "This broker does not tell its clients."}
+    empty={isGone(broker) ? "A broker that is down has no clients." : "This broker does not tell its clients."}
     columns={[
       [
         "Client",

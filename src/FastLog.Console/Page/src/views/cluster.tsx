@@ -1,6 +1,6 @@
 import { useApi } from "../api";
-import { bytes, count } from "../format";
-import { Badge, Bar, Card, Heading, Loaded, Stat } from "../parts/layout";
+import { bytes, count, sentence } from "../format";
+import { Badge, Bar, Card, Heading, Loaded, Stat, type Tone } from "../parts/layout";
 import { LongTable, Table } from "../parts/tables";
 import { link } from "../route";
 import { Health } from "./health";
@@ -15,15 +15,28 @@ export type Disk = {
   freeBytes: number;
   journal: boolean;
 };
+const statuses = {
+  Running: ["Running", "good"],
+  Down: ["Down", "bad"],
+  CutOff: ["Cut off", "bad"],
+  Silent: ["No answer", "bad"],
+  Unreached: ["No answer here", "warn"],
+  Unknown: ["Unknown", undefined],
+} as const;
+
 export type BrokerRow = Record<"id" | "leaders" | "replicas", number> &
-  Record<"fenced" | "cordoned", boolean> & { address: string; rack: string | null; version: string | null };
+  Record<"fenced" | "cordoned", boolean> & {
+    address: string;
+    rack: string | null;
+    version: string | null;
+    status: keyof typeof statuses;
+  };
+export type Troubles = { underReplicated: number; offline: number; unanswered: number; stale: boolean };
 export type Controller = { id: number; leader: boolean; lag: number | null; offline: boolean; version: string | null };
-export type ClusterState = {
+export type ClusterState = Troubles & {
   id: string;
   topics: number;
   partitions: number;
-  underReplicated: number;
-  offline: number;
   brokers: BrokerRow[];
   controllers: Controller[];
   disks: Disk[];
@@ -32,8 +45,30 @@ export type ClusterState = {
 export const withInternal = "with internal topics";
 const notKnown = "Not known: this takes the right to describe the cluster, and nodes that answer.";
 
+/** Stands above every page while no controller keeps the metadata up to date. */
+export function Staleness() {
+  const { data, error } = useApi<{ cause: string | null }>("cluster/freshness", {}, 10_000);
+  return data?.cause && !error ? (
+    <div class="notice warn" role="status">
+      <div>
+        <p>Leaders, in-sync replicas and counts in this console may be out of date.</p>
+        <p>{sentence(data.cause)}</p>
+      </div>
+    </div>
+  ) : null;
+}
+
+/** What is left of the last answer once the console's own broker gives none. */
+const outdated = (cluster: ClusterState): ClusterState => ({
+  ...cluster,
+  stale: true,
+  brokers: cluster.brokers.map((broker) => ({ ...broker, status: "Unknown" })),
+  controllers: [],
+});
+
 export function Cluster() {
-  const answer = useApi<ClusterState>("cluster");
+  const { data, error } = useApi<ClusterState>("cluster");
+  const answer = { data: data && error ? outdated(data) : data, error };
   return (
     <>
       <Heading title="Cluster" about={answer.data?.id} />
@@ -56,12 +91,13 @@ export function Cluster() {
   );
 }
 
-function Figures({ brokers, topics, partitions, underReplicated, offline }: ClusterState) {
-  const online = brokers.filter((broker) => !broker.fenced).length;
+function Figures(cluster: ClusterState) {
+  const { brokers, topics, partitions } = cluster;
+  const online = brokers.filter(({ status }) => status === "Running" || status === "Unreached").length;
   return (
     <div class="stats">
       <Stat label="Brokers running" tone={online < brokers.length ? "warn" : undefined}>
-        {online} of {brokers.length}
+        {brokers.some(({ status }) => status === "Unknown") ? "Unknown" : `${online} of ${brokers.length}`}
       </Stat>
       <Stat label="Topics" note="without internal topics" href={link("topics")}>
         {count(topics)}
@@ -69,36 +105,39 @@ function Figures({ brokers, topics, partitions, underReplicated, offline }: Clus
       <Stat label="Partitions" note={withInternal} href={link("topics", { show: "all", sort: "partitions" })}>
         {count(partitions)}
       </Stat>
-      <Stat
-        label="Under-replicated"
-        note={withInternal}
-        tone={underReplicated ? "warn" : undefined}
-        href={link("topics", { show: "under-replicated" })}
-      >
-        {count(underReplicated)}
-      </Stat>
-      <Stat
-        label="Offline partitions"
-        note={withInternal}
-        tone={offline ? "bad" : undefined}
-        href={link("topics", { show: "offline" })}
-      >
-        {count(offline)}
-      </Stat>
+      <TroubleStats {...cluster} hrefOf={(show) => link("topics", { show })} />
     </div>
   );
 }
 
-export const State = ({ fenced, cordoned }: BrokerRow) => (
+/** A count from metadata that is out of date is a lower bound, and a zero from there says nothing. */
+export function TroubleStats(props: Troubles & { hrefOf: (show: string) => string }) {
+  const { underReplicated, offline, unanswered, stale, hrefOf } = props;
+  const isExact = !stale && unanswered === 0;
+  const stat = (label: string, value: number, tone: Tone, show: string) => (
+    <Stat label={label} note={withInternal} tone={value ? tone : isExact ? undefined : "warn"} href={hrefOf(show)}>
+      {isExact ? count(value) : value ? `At least ${count(value)}` : "Unknown"}
+    </Stat>
+  );
+  return (
+    <>
+      {stat("Under-replicated", underReplicated, "warn", "under-replicated")}
+      {stat("Offline partitions", offline + unanswered, "bad", "offline")}
+    </>
+  );
+}
+
+export const State = ({ status, cordoned }: BrokerRow) => (
   <>
-    {fenced ? <Badge tone="bad">Down</Badge> : <Badge tone="good">Running</Badge>}
+    <Badge tone={statuses[status][1]}>{statuses[status][0]}</Badge>
     {cordoned && <Badge tone="warn">Cordoned</Badge>}
   </>
 );
 
-export const roleOf = (node: Controller) => (node.leader ? "Leader" : node.offline ? "Down" : "Follower");
+export const roleOf = (node: Controller, stale: boolean) =>
+  node.leader ? "Leader" : node.offline ? "Down" : stale ? "No leader" : "Follower";
 
-const Nodes = ({ brokers, controllers }: ClusterState) => (
+const Nodes = ({ brokers, controllers, stale }: ClusterState) => (
   <div class="beside">
     <Card title="Brokers" tools={<span class="muted">Counts include internal topics</span>}>
       <LongTable
@@ -124,7 +163,11 @@ const Nodes = ({ brokers, controllers }: ClusterState) => (
           ["Node", (node) => node.id],
           [
             "Role",
-            (node) => <Badge tone={node.leader ? "good" : node.offline ? "bad" : undefined}>{roleOf(node)}</Badge>,
+            (node) => (
+              <Badge tone={node.leader ? "good" : node.offline ? "bad" : stale ? "warn" : undefined}>
+                {roleOf(node, stale)}
+              </Badge>
+            ),
           ],
           ["Version", (node) => node.version ?? "–"],
           ["Lag", (node) => count(node.lag), "number"],
