@@ -17,7 +17,7 @@ public sealed class DashboardTests
     [
         "sum", "max", "rate", "by", "le", "histogram_quantile", "api", "phase", "topic", "way", "mode", "error", "instance",
         "job", "total", "directory", "gc_heap_generation", "clamp_min", "partition", "without", "on",
-        "clamp_max", "deriv", "group_right", "and", "or",
+        "clamp_max", "deriv", "group_right", "and", "or", "unless",
     ];
 
     [Fact]

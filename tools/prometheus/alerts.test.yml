@@ -47,8 +47,31 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: fastlog }
             exp_annotations:
-              summary: "The cluster does not have exactly one active controller."
-              action: "Start a majority of the controllers, and check the network between them."
+              summary: "The cluster does not have exactly one active controller, so alerts on partitions may stay silent."
+              action: "Start the controllers that 'fastlog cluster health' names, and check the network between them."
+              runbook: faults.md#no-controller-is-active
+
+  # In the job "other" the majority is lost, which has an alert of its own.
+  - interval: 1m
+    input_series:
+      - series: fastlog_controller_silence_seconds{job="fastlog",instance="a"}
+        values: 0x9 60+60x60
+      - series: fastlog_controller_active{job="fastlog",instance="b"}
+        values: 1x70
+      - series: fastlog_controller_silence_seconds{job="other",instance="c"}
+        values: 0x9 60+60x60
+      - series: fastlog_controller_active{job="other",instance="c"}
+        values: 1x9 0x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogMetadataStale
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: fastlog, instance: a }
+            exp_annotations:
+              summary: "a hears no controller, so its figures of the cluster are out of date."
+              action: "Check the network between that node and the controllers, and the disk of its metadata log."
               runbook: faults.md#no-controller-is-active
 
   - interval: 1m

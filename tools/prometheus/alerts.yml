@@ -39,8 +39,19 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The cluster does not have exactly one active controller."
-          action: "Start a majority of the controllers, and check the network between them."
+          summary: "The cluster does not have exactly one active controller, so alerts on partitions may stay silent."
+          action: "Start the controllers that 'fastlog cluster health' names, and check the network between them."
+          runbook: faults.md#no-controller-is-active
+
+      # Without any active controller, the alert above says so once for all nodes.
+      - alert: FastLogMetadataStale
+        expr: fastlog_controller_silence_seconds > 10 unless on (job) sum by (job) (fastlog_controller_active) == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} hears no controller, so its figures of the cluster are out of date."
+          action: "Check the network between that node and the controllers, and the disk of its metadata log."
           runbook: faults.md#no-controller-is-active
 
       - alert: FastLogNodeSteppedBack
