@@ -17,7 +17,7 @@ public sealed partial class AdminClient
             await _cluster.EndpointAsync(endpoint, ConnectionUse.Requests, cancellationToken).ConfigureAwait(false);
         var (brokers, response) = await AskForBrokersAsync(
             connection, new() { IncludeContact = true }, cancellationToken).ConfigureAwait(false);
-        return (brokers, response.Contact.FirstOrDefault());
+        return (brokers, response.Contact is [var contact, ..] ? contact : null);
     }
 
     /// <inheritdoc cref="ClusterClient.Prefer"/>
