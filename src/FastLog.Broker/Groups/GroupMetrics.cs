@@ -69,6 +69,11 @@ internal static class GroupMetrics
             () => figures.OutlookByGroup(outlook => outlook.OvertakenInMs / 1000.0),
             "s",
             "Time until retention may delete records that a group has not read; absent unless it is heading there.");
+        meter.CreateObservableGauge(
+            "fastlog.group.uncommitted.records",
+            () => figures.OutlookByGroup(outlook => outlook.Uncommitted),
+            null,
+            "Records in partitions that a group's members hold without a committed offset; they are not in its lag.");
         return figures;
     }
 }

@@ -75,6 +75,7 @@ public sealed class BrokerHistory
     {
         var atMs = NowMs / PeriodMs * PeriodMs;
         var lags = (await _watch.MeasureAsync().ConfigureAwait(false))
+            .Where(group => group.Value.Known.PartitionsCount > 0)
             .ToDictionary(group => group.Key, group => group.Value.Known);
         lock (_gate)
         {

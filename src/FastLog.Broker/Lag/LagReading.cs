@@ -1,11 +1,17 @@
 namespace FastLog.Broker.Lag;
 
 /// <summary>How far a group is behind in one partition, at one moment.</summary>
-/// <param name="Position">Its committed offset, or a share group's start offset.</param>
+/// <param name="Position">Its committed offset, a share group's start offset, or 0 without a commit.</param>
 /// <param name="Lag">The offsets that it has yet to read.</param>
-/// <param name="AgeMs">The age of the first of them; null if unknown.</param>
+/// <param name="AgeMs">The age of the first of them by its timestamp; null if unknown.</param>
 internal readonly record struct LagReading(Position Position, long Lag, long? AgeMs)
 {
+    /// <summary>The high watermark.</summary>
+    public long End { get; init; } = Position.Offset + Lag;
+
+    /// <summary>Whether a member holds the partition, and the group has committed no offset for it.</summary>
+    public bool IsUncommitted { get; init; }
+
     /// <summary>The offsets that were deleted before it read them.</summary>
     public long Expired { get; init; }
 

@@ -1,6 +1,7 @@
 using FastLog.Broker.Coordinators;
 using FastLog.Broker.History;
 using FastLog.Cluster;
+using FastLog.Coordination;
 using FastLog.Platform;
 using Watched = System.Collections.Generic.IReadOnlyDictionary<string, FastLog.Broker.Lag.WatchedGroup>;
 
@@ -75,11 +76,12 @@ internal sealed class LagWatch
             if (readings.Count == group.Count())
             {
                 var topics = readings.Select(one => one.Position.Topic).Distinct().Order(StringComparer.Ordinal);
+                var (outlook, lags) = (course.Add(nowMs, readings), readings.FindAll(one => !one.IsUncommitted));
                 watched[group.Key] = new(
-                    new KnownLag(readings.Sum(one => one.Lag), readings.Count, string.Join(',', topics)),
-                    course.Add(nowMs, readings),
+                    new KnownLag(lags.Sum(one => one.Lag), lags.Count, string.Join(',', topics), outlook.BehindMs),
+                    outlook,
                     IsShared: group.First().ShareLag is not null,
-                    readings);
+                    lags);
             }
         }
 
@@ -95,6 +97,8 @@ internal sealed class LagWatch
             Lag = offset.ShareLag ?? reading.Lag,
             CommitAgeMs = offset.CommitAgeMs,
             IsAbandoned = offset.IsAbandoned,
+            IsUncommitted = offset.IsUncommitted,
+            Expired = offset.IsUncommitted ? 0 : reading.Expired,
         }
         : null;
 
@@ -117,16 +121,22 @@ internal sealed class LagWatch
             {
                 foreach (var (group, offsets) in shard.Offsets.Groups)
                 {
-                    Add(group, shard.Groups.Find(group), offsets, hasRoom: listed.Count < UnreadRecords.PositionsMax);
+                    Add(shard, group, offsets);
+                }
+
+                foreach (var group in shard.Groups.All.Where(group => shard.Offsets.Find(group.Id) is null))
+                {
+                    Add(shard, group.Id, offsets: null);
                 }
             });
         }
 
         return listed;
 
-        void Add(string group, Coordination.Group? members, Coordination.GroupOffsets offsets, bool hasRoom)
+        void Add(GroupShard shard, string group, GroupOffsets? offsets)
         {
-            foreach (var (topic, ofTopic) in offsets.Topics)
+            var (members, hasRoom) = (shard.Groups.Find(group), listed.Count < UnreadRecords.PositionsMax);
+            foreach (var (topic, ofTopic) in offsets?.Topics.AsEnumerable() ?? [])
             {
                 var isAbandoned = members?.IsSubscribedTo(topic) != true;
                 foreach (var (index, committed) in ofTopic)
@@ -139,9 +149,29 @@ internal sealed class LagWatch
                     }
                 }
             }
+
+            foreach (var (topic, index) in hasRoom && members is { IsEmpty: false } ? Uncommitted(shard, members) : [])
+            {
+                partitions.Add((topic, index));
+                listed.Add(new(group, new(topic, index, 0), CommitAgeMs: 0, ShareLag: null, IsUncommitted: true));
+            }
         }
     }
 
+    private IEnumerable<(string Topic, int Index)> Uncommitted(GroupShard shard, Group group)
+    {
+        // A rebalance takes partitions from their members. One that fails on its first record causes many.
+        var before = group.StateName == "Stable" ? null : _courses.GetValueOrDefault(group.Id)?.Uncommitted;
+        return shard.ListAssigned(group).Union(before?.Where(one => group.IsSubscribedTo(one.Topic)) ?? [])
+            .Where(one => shard.Offsets.Find(group.Id, one.Topic, one.Index) is not { Offset: >= 0 }
+                && Ranges.Exists(one.Topic, one.Index));
+    }
+
     private sealed record GroupOffset(
-        string Group, Position Position, long CommitAgeMs, long? ShareLag, bool IsAbandoned = false);
+        string Group,
+        Position Position,
+        long CommitAgeMs,
+        long? ShareLag,
+        bool IsAbandoned = false,
+        bool IsUncommitted = false);
 }

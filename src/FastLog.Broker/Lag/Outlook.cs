@@ -16,7 +16,7 @@ internal enum Trend
 /// </summary>
 internal sealed record Outlook(Trend Trend, long? BehindMs)
 {
-    /// <summary>By how many records a second the lag grows; 0 without a clear direction.</summary>
+    /// <summary>By how many records a second the lag grows in all; 0 without a clear direction.</summary>
     public double Growth { get; init; }
 
     public long? CaughtUpInMs { get; init; }
@@ -25,4 +25,10 @@ internal sealed record Outlook(Trend Trend, long? BehindMs)
 
     /// <summary>The partition in which records have waited longest for a stalled group to move.</summary>
     public (Position Position, long Ms)? Stall { get; init; }
+
+    /// <summary>The partition that gives a group a bad trend, and by how many records a second its lag grows.</summary>
+    public (Position Position, double Growth)? Worst { get; init; }
+
+    /// <summary>The records in partitions that members hold without a committed offset. They are not lag.</summary>
+    public long Uncommitted { get; init; }
 }

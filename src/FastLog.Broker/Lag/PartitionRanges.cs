@@ -42,6 +42,7 @@ internal sealed class PartitionRanges(ClusterNode node, UnreadRecords own, TimeP
         long? ageMs = unread is null ? 0 : unread.AgeMs >= 0 ? unread.AgeMs : null;
         return new(position, Math.Max(0, end - first), ageMs)
         {
+            End = end,
             // A single offset may have been a transaction marker.
             Expired = start - position.Offset > 1 ? start - position.Offset : 0,
             IsOffline = node.Image.FindTopic(position.Topic)?.FindPartition(position.Index)?.Leader < 0,

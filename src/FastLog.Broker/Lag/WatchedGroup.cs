@@ -2,5 +2,6 @@ using FastLog.Broker.History;
 
 namespace FastLog.Broker.Lag;
 
-/// <summary>A group as it was last measured. Of a share group, a broker knows the partitions that it leads.</summary>
+/// <summary>A group as it was last measured. Of a share group, a broker knows the partitions that it leads. The
+/// sum and the readings leave out partitions without a committed offset, which only the outlook counts.</summary>
 internal sealed record WatchedGroup(KnownLag Known, Outlook Outlook, bool IsShared, IReadOnlyList<LagReading> Readings);

@@ -122,7 +122,9 @@ internal sealed class BrokerDetails(ClientService broker)
         var seen = lags.Select(at => at.Known.Topics).Distinct().Where(all => all.Split(',').All(MaySee)).ToHashSet();
         foreach (var (atMs, known) in lags.Where(at => seen.Contains(at.Known.Topics)))
         {
-            response.Lags.Add(new() { AtMs = atMs, Lag = known.Lag, PartitionsCount = known.PartitionsCount });
+            var point = response.Lags.Add();
+            (point.AtMs, point.Lag, point.PartitionsCount) = (atMs, known.Lag, known.PartitionsCount);
+            point.BehindMs = known.BehindMs ?? -1;
         }
 
         foreach (var led in broker.Coordinators.Shares.Partitions.All.Where(led => led.Key.GroupId == groupId))

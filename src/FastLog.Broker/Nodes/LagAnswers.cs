@@ -87,6 +87,10 @@ internal sealed class LagAnswers(ClientService broker, RequestContext context, D
         StalledPartition = outlook.Stall?.Position.Index ?? -1,
         StalledMs = outlook.Stall?.Ms ?? -1,
         KeepsRebalancing = keepsRebalancing,
+        WorstTopic = outlook.Worst?.Position.Topic,
+        WorstPartition = outlook.Worst?.Position.Index ?? 0,
+        WorstGrowth = outlook.Worst?.Growth ?? 0,
+        Uncommitted = outlook.Uncommitted,
     });
 
     private void AddRebalances(string groupId)

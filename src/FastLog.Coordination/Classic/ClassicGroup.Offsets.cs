@@ -150,4 +150,9 @@ public sealed partial class ClassicGroup
     /// <param name="turn">The turn.</param>
     /// <param name="error">What to answer.</param>
     public void AnswerWaiting(Turn turn, ErrorCode error) => ClassicProtocol.AnswerWaiting(turn, this, error);
+
+    internal override IEnumerable<(string Topic, int Index)> ListAssigned(IGroupTopics topics) =>
+        _protocolType == ConsumerProtocolType
+            ? _members.Values.SelectMany(member => ConsumerSubscriptions.PartitionsOf(member.Assignment))
+            : [];
 }

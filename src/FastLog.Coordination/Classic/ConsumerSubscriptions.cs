@@ -25,6 +25,15 @@ internal static class ConsumerSubscriptions
         return topics;
     }
 
+    /// <summary>The partitions in a member's assignment; none when it cannot be read.</summary>
+    public static IEnumerable<(string Topic, int Index)> PartitionsOf(ReadOnlyMemory<byte> bytes)
+    {
+        var assignment = new ConsumerProtocolAssignment();
+        return !bytes.IsEmpty && TryRead(assignment, bytes, versionMax: 3)
+            ? assignment.AssignedPartitions.SelectMany(one => one.Partitions, (one, index) => (one.Topic, index))
+            : [];
+    }
+
     /// <summary>Why the coordinator cannot assign for this member; null if it can.</summary>
     public static string? WhyNotAssignable(ClassicMember member, string? protocolName)
     {

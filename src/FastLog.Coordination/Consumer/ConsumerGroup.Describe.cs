@@ -39,6 +39,14 @@ public sealed partial class ConsumerGroup
         into.ErrorMessage = isOther ? $"Group {groupId} is not a consumer group." : $"Group {groupId} not found.";
     }
 
+    internal override IEnumerable<(string Topic, int Index)> ListAssigned(IGroupTopics topics) =>
+        from member in State.Members.Values
+        from topic in member.Current.Assigned.Topics
+        let name = topics.Find(topic.TopicId)?.Name
+        where name is not null
+        from index in topic.Partitions
+        select (name, index);
+
     private void Describe(ConsumerGroupDescribeResponse.Member into, ConsumerMember member, IGroupTopics topics)
     {
         into.MemberId = member.Id;

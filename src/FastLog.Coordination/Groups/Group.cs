@@ -81,6 +81,9 @@ public abstract class Group(string id)
     /// <param name="turn">A turn without a log.</param>
     /// <param name="error">What to answer: NOT_COORDINATOR as a rule.</param>
     public abstract void OnUnloaded(Turn turn, ErrorCode error);
+
+    /// <summary>The partitions that members hold and commit offsets for. A rebalance may leave some out.</summary>
+    internal virtual IEnumerable<(string Topic, int Index)> ListAssigned(IGroupTopics topics) => [];
 }
 
 /// <summary>The kinds of groups, with the names of ListGroups.</summary>

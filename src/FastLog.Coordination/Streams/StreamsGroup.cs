@@ -100,6 +100,16 @@ public sealed class StreamsGroup : Group
     /// <inheritdoc/>
     public override bool IsSubscribedTo(string topic) => !IsEmpty && State.Topology?.ReaderOf(topic) is not null;
 
+    internal override IEnumerable<(string Topic, int Index)> ListAssigned(IGroupTopics topics)
+    {
+        var active = State.Members.Values.SelectMany(member => member.Current.Assigned.Tasks)
+            .Where(task => task.Role == TaskRole.Active).ToLookup(task => task.Subtopology, task => task.Partition);
+        return from part in State.Topology?.Subtopologies ?? []
+               from topic in StreamsTopology.InputsOf(part)
+               from index in active[part.SubtopologyId]
+               select (topic, index);
+    }
+
     /// <inheritdoc/>
     public override long? OffsetExpiresFromMs(string topic, long commitTimestampMs) =>
         IsSubscribedTo(topic) ? null : commitTimestampMs;

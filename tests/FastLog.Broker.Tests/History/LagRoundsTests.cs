@@ -20,6 +20,21 @@ public sealed class LagRoundsTests
         Assert.Empty(rounds.Of("other"));
     }
 
+    [Fact]
+    public void A_resting_group_ages_without_shortening_the_history()
+    {
+        var rounds = new LagRounds(roundsMax: 100, changesMax: 4);
+        long?[] measured = [5_000, 20_040, 34_990, 50_100, 9_000, 0, 0, null];
+
+        foreach (var (round, behindMs) in measured.Index())
+        {
+            rounds.Add(15_000 * round, new Dictionary<string, KnownLag> { ["g"] = new(7, 1, "t", behindMs) });
+        }
+
+        long?[] kept = [5_000, 20_000, 35_000, 50_000, 9_000, 0, 0, null];
+        Assert.Equal(kept, rounds.Of("g").Select(at => at.Known.BehindMs));
+    }
+
     [Theory]
     [InlineData(0, 20)]
     [InlineData(1, 5)]

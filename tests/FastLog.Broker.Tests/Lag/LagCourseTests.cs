@@ -19,7 +19,7 @@ public sealed class LagCourseTests
 
     [Fact]
     public void A_slower_group_is_told_when_retention_overtakes_it() => Assert.Equal(
-        new(Trend.FallingBehind, 560_000) { Growth = 50, OvertakenInMs = 6_080_000 },
+        new(Trend.FallingBehind, 560_000) { Growth = 50, OvertakenInMs = 6_080_000, Worst = (new("t", 0, 56_000), 50) },
         Run(120, second => 50 * second)[^1]);
 
     [Fact]
@@ -29,8 +29,10 @@ public sealed class LagCourseTests
 
     [Theory]
     [InlineData(5)]
+    [InlineData(25)]
     [InlineData(30)]
     [InlineData(60)]
+    [InlineData(180)]
     [InlineData(300)]
     public void A_group_that_only_commits_seldom_keeps_up(int period)
     {
@@ -64,7 +66,7 @@ public sealed class LagCourseTests
 
         Assert.Equal(Trend.Stalled, _course.Add(0, [waiting]).Trend);
         Assert.Equal(Trend.CaughtUp, _course.Add(15_000, [waiting with { Lag = 0 }]).Trend);
-        Assert.Equal(Trend.Unknown, _course.Add(30_000, [waiting]).Trend);
+        Assert.Equal(Trend.KeepingUp, _course.Add(30_000, [waiting]).Trend);
     }
 
     [Fact]
@@ -90,6 +92,64 @@ public sealed class LagCourseTests
 
         Assert.Equal((Trend.FallingBehind, 0), (outlook.Trend, outlook.OvertakenInMs));
     }
+
+    [Fact]
+    public void A_partition_that_falls_behind_is_not_hidden_by_one_that_catches_up()
+    {
+        var outlook = RunBoth(120, second => [At(0, 50 * second), At(1, 300 * (second - 1000))])[^1];
+
+        Assert.Equal((Trend.FallingBehind, null), (outlook.Trend, outlook.CaughtUpInMs));
+        Assert.Equal((new Position("t", 0, 56_000), 50), outlook.Worst);
+        Assert.Equal(50 - 200, outlook.Growth);
+    }
+
+    [Fact]
+    public void A_group_has_caught_up_when_its_slowest_partition_has()
+    {
+        var outlook = RunBoth(120, second => [At(0, 200 * (second - 1000)), At(1, 300 * (second - 1000))])[^1];
+
+        Assert.Equal((Trend.CatchingUp, 880_000), (outlook.Trend, outlook.CaughtUpInMs));
+    }
+
+    [Fact]
+    public void Records_that_come_to_a_partition_without_a_commit_stall_the_group()
+    {
+        var outlooks = RunBoth(135, second => [At(0, 100 * second), At(1, 0) with { IsUncommitted = true }]);
+
+        Assert.All(outlooks, one => Assert.True(one.Trend is Trend.Unknown or Trend.Steady or Trend.Stalled));
+        Assert.Equal((new Position("t", 1, 0), 105_000), outlooks[^1].Stall);
+        Assert.Equal((113_500, 0), (outlooks[^1].Uncommitted, outlooks[^1].Growth));
+        Assert.Equal([("t", 1)], _course.Uncommitted);
+    }
+
+    [Fact]
+    public void A_member_that_began_at_the_end_of_a_quiet_partition_is_not_stalled_before_or_by_the_next_record()
+    {
+        var quiet = new LagReading(new("t", 0, 0), 500, AgeMs: 900_000) { IsUncommitted = true };
+
+        Assert.Equal(Trend.Steady, RunBoth(600, _ => [quiet])[^1].Trend);
+        Assert.Null(RunBoth(15, _ => [quiet with { Lag = 501, End = 501 }])[0].Stall);
+        Assert.Equal(Trend.CaughtUp, RunBoth(15, _ => [new(new("t", 0, 501), 0, 0)])[0].Trend);
+    }
+
+    [Fact]
+    public void An_offset_beyond_the_end_is_not_caught_up() => Assert.All(
+        RunBoth(60, second => [At(0, 100 * second), new(new("t", 1, 900), 0, 0) { End = 60 }]),
+        outlook => Assert.Equal(Trend.Unknown, outlook.Trend));
+
+    [Fact]
+    public void A_partition_that_the_group_no_longer_has_is_forgotten()
+    {
+        RunBoth(300, second => [At(0, 100 * second), At(1, 0) with { IsUncommitted = true }]);
+
+        Assert.Equal(Trend.CaughtUp, RunBoth(15, second => [At(0, 100 * second)])[0].Trend);
+        Assert.Empty(_course.Uncommitted);
+    }
+
+    private LagReading At(int index, long offset) => new(new("t", index, offset), (100 * _second) - offset, AgeMs: 1);
+
+    private List<Outlook> RunBoth(int seconds, Func<long, LagReading[]> read) =>
+        [.. Enumerable.Range(0, seconds / 15).Select(_ => _course.Add(1000 * (_second += 15), read(_second)))];
 
     private List<Outlook> Run(int seconds, Func<long, long> offsetAt, Func<LagReading, LagReading>? change = null) =>
     [

@@ -33,6 +33,14 @@ public sealed class StreamsHeartbeatTests : IDisposable
     }
 
     [Fact]
+    public void The_group_holds_the_inputs_of_active_tasks_and_no_changelog()
+    {
+        _streams.Send(Join("a"));
+
+        Assert.Equal([("t", 0), ("t", 1), ("t", 2), ("t", 3)], _streams.Bench.Shard.ListAssigned(_streams.Group));
+    }
+
+    [Fact]
     public void A_quiet_heartbeat_writes_nothing_and_a_lost_answer_is_given_again()
     {
         _streams.Send(Join("a"));

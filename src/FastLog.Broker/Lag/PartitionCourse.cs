@@ -1,0 +1,179 @@
+namespace FastLog.Broker.Lag;
+
+/// <summary>
+/// Judges where a group is heading in one partition. Lag rises between commits and drops with each, so it compares
+/// commit with commit. It goes by offsets and the times of readings and commits, because producers' timestamps may be
+/// old or wrong. It has no clock.
+/// </summary>
+internal sealed class PartitionCourse
+{
+    // A reader keeps up if each commit covers what the log had this long before.
+    private const long LateMsMax = 15_000;
+
+    // Consumers commit every 5 s by default, and readings 15 s apart cannot measure a pause that is shorter than that.
+    private const long PatienceMsMin = 15_000;
+
+    // Kafka Connect, the slowest of the usual clients, commits once a minute.
+    private const long StalledMsMin = 90_000;
+
+    // Anything may have happened between readings that are further apart.
+    private const long ReadingGapMsMax = 600_000;
+    private const double ForecastMsMax = 3650.0 * TimeSpan.MillisecondsPerDay;
+
+    private readonly long _firstEnd;
+    private RecentEnds _ends;
+    private LagWindow _window = LagWindow.Empty;
+    private CommitPauses _pauses;
+    private long _offset;
+    private long _expired;
+    private bool _wasStalled;
+
+    // When it last had no lag, or committed without being late; null if it has been late since.
+    private long? _onTimeAtMs;
+
+    // Since when records have surely waited for the offset to move.
+    private long? _waitingSinceMs;
+
+    public PartitionCourse(long nowMs, LagReading first)
+    {
+        (_ends, _firstEnd) = (new(nowMs, first.End), first.End);
+        (_offset, _expired, IsUncommitted) = (first.Position.Offset, first.Expired, first.IsUncommitted);
+        // After a start, the last commit shows how long the group has rested. A younger record only shortens that.
+        _waitingSinceMs = nowMs - Math.Min(first.CommitAgeMs, first.AgeMs ?? 0);
+    }
+
+    public bool IsUncommitted { get; private set; }
+
+    /// <summary>How long records waited at least, if this reading is the first after a commit that moved on.</summary>
+    public long? PauseEndedBy(LagReading reading) => HasMoved(reading) ? _ends.Newest.AtMs - _waitingSinceMs : null;
+
+    /// <summary>Takes the next reading, with the pause that the group as a whole has earned.</summary>
+    public Outlook Add(long nowMs, LagReading reading, long groupPatienceMs)
+    {
+        Follow(nowMs, reading);
+        var patienceMs = Math.Max(groupPatienceMs, _pauses.PatienceMs);
+        // Without a commit, nobody can know whether the member wants the records from before it got the partition.
+        var isOwed = !reading.IsUncommitted || reading.End > _firstEnd;
+        var waitedMs = nowMs - _waitingSinceMs;
+        var isStalled = isOwed && waitedMs > Math.Max(StalledMsMin, patienceMs);
+        FollowRest(nowMs, reading, isStalled);
+        if (reading.Lag == 0)
+        {
+            // A reader beyond the end has not read what comes next, and will skip it or start anew.
+            return new(reading.Position.Offset > reading.End ? Trend.Unknown : Trend.CaughtUp, BehindMs: 0);
+        }
+
+        var dueMs = LateMsMax + Math.Max(PatienceMsMin, patienceMs);
+        if (!isStalled && reading.Expired == 0 && nowMs - _onTimeAtMs <= dueMs)
+        {
+            return new(Trend.KeepingUp, reading.AgeMs);
+        }
+
+        var growth = _window.Growth;
+        var trend = growth switch
+        {
+            _ when isStalled => Trend.Stalled,
+            > 0 when _window.HasSeveralSteps => Trend.FallingBehind,
+            // Earlier commits promise nothing for a reader whose next one is overdue, or that cannot read.
+            _ when waitedMs is null || waitedMs > dueMs => Trend.Steady,
+            null => Trend.Unknown,
+            < 0 => Trend.CatchingUp,
+            _ => Trend.Steady,
+        };
+        return Forecast(trend, reading, trend is Trend.Steady or Trend.Unknown ? 0 : growth ?? 0) with
+        {
+            Stall = isStalled ? (reading.Position, waitedMs!.Value) : null,
+        };
+    }
+
+    private static long? TimeLeftMs(double? left, double? usedPerMs) =>
+        left <= 0 ? 0 : left / usedPerMs is > 0 and < ForecastMsMax and var ms ? (long)Math.Round(ms) : null;
+
+    private bool HasMoved(LagReading reading) =>
+        reading.Position.Offset != _offset || reading.IsUncommitted != IsUncommitted;
+
+    /// <summary>Notes the end, the wait, and the lag that a new commit left.</summary>
+    private void Follow(long nowMs, LagReading reading)
+    {
+        var (previous, offset, hasMoved) = (_ends.Newest, reading.Position.Offset, HasMoved(reading));
+        if (PauseEndedBy(reading) is { } pauseMs)
+        {
+            _pauses = _pauses.With(pauseMs);
+        }
+
+        if ((_wasStalled && hasMoved) || nowMs - previous.AtMs > ReadingGapMsMax)
+        {
+            // What came before says nothing about how the group works off what it has now.
+            (_window, _wasStalled) = (LagWindow.Empty, _wasStalled && !hasMoved);
+        }
+
+        _ends = _ends.With(nowMs, reading.End, fromMs: previous.AtMs - LateMsMax);
+        var commitAtMs = Math.Max(previous.AtMs, nowMs - reading.CommitAgeMs);
+        if (hasMoved)
+        {
+            _waitingSinceMs = offset < previous.End ? commitAtMs : nowMs;
+            _onTimeAtMs = _ends.IsReached(offset, commitAtMs - LateMsMax) ? commitAtMs : null;
+            var end = _ends.At(commitAtMs) ?? reading.End;
+            var lag = Math.Max(0, reading.Lag + reading.Expired - (reading.End - end));
+            _window = (_onTimeAtMs is null ? _window : LagWindow.Empty)
+                .With(new(commitAtMs, lag, end, reading.RetainedMs + (nowMs - commitAtMs)));
+        }
+        else if (reading.IsUncommitted && previous.End <= _firstEnd && reading.End > _firstEnd)
+        {
+            _waitingSinceMs = nowMs;
+        }
+
+        if (reading.Lag == 0)
+        {
+            (_window, _onTimeAtMs) = (LagWindow.Empty, offset > reading.End ? null : nowMs);
+        }
+
+        _waitingSinceMs = reading.IsWaiting ? _waitingSinceMs ?? nowMs : null;
+        (_offset, IsUncommitted) = (offset, reading.IsUncommitted);
+    }
+
+    /// <summary>While the group is stalled or loses records, there is no commit to wait for: each reading counts.
+    /// </summary>
+    private void FollowRest(long nowMs, LagReading reading, bool isStalled)
+    {
+        if (isStalled != _wasStalled)
+        {
+            _window = isStalled ? _window.Newest : LagWindow.Empty;
+        }
+
+        if (reading.Lag > 0 && (isStalled || reading.Expired > _expired))
+        {
+            _window = _window.With(new(nowMs, reading.Lag + reading.Expired, reading.End, reading.RetainedMs));
+            // Thousands of groups may rest in quiet topics, and one moment says all about each.
+            _window = isStalled && _window.First.End == reading.End ? _window.Newest : _window;
+        }
+
+        (_wasStalled, _expired) = (isStalled, reading.Expired);
+    }
+
+    private Outlook Forecast(Trend trend, LagReading reading, double growth)
+    {
+        var caughtUpInMs =
+            trend == Trend.CatchingUp ? TimeLeftMs(Math.Min(_window.Last.Lag, reading.Lag), -growth / 1000) : null;
+        // Retention goes by timestamps, so this forecast does too.
+        double? agingPerMs = trend switch
+        {
+            Trend.Stalled => 1,
+            Trend.CatchingUp or Trend.FallingBehind =>
+                (_window.First.RetainedMs - _window.Last.RetainedMs) / (double)(_window.Last.AtMs - _window.First.AtMs),
+            _ => null,
+        };
+        long?[] overtakenInMs =
+        [
+            reading.Expired > 0 ? 0 : null,
+            TimeLeftMs(reading.RetainedMs, agingPerMs),
+            TimeLeftMs(1 - reading.RetainedBytesShare, reading.RetainedBytesShare / reading.Lag * growth / 1000),
+        ];
+        return new(trend, reading.AgeMs)
+        {
+            Growth = growth,
+            CaughtUpInMs = caughtUpInMs,
+            OvertakenInMs = overtakenInMs.Min() > caughtUpInMs ? null : overtakenInMs.Min(),
+        };
+    }
+}
