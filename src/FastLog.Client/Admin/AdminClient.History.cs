@@ -33,7 +33,10 @@ public sealed partial class AdminClient
         var response = await AskForDetailsAsync(brokerId, new() { ActivityOfGroup = groupId }, cancellationToken)
             .ConfigureAwait(false);
         return new(
-            [.. response.Lags.Select(point => new PastLag(point.AtMs, point.Lag, point.PartitionsCount))],
+            [
+                .. response.Lags.Select(point =>
+                    new PastLag(point.AtMs, point.Lag, point.PartitionsCount) { BehindMs = IfKnown(point.BehindMs) }),
+            ],
             [
                 .. response.Queues.Select(queue => new QueueFigures(
                     new(queue.Topic, queue.PartitionIndex),

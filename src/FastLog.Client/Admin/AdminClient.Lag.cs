@@ -65,12 +65,16 @@ public sealed partial class AdminClient
 
         // Each leader reports its own partitions of a share group.
         static GroupOutlook Join(IEnumerable<GroupOutlook> parts) =>
-            parts.MaxBy(part => (part.Trend, part.CaughtUpInMs, part.StalledMs))! with
+            parts.MaxBy(one => (RankOf(one.Trend), one.CaughtUpInMs, one.StalledMs, one.WorstGrowthPerSecond))! with
             {
-                GrowthPerSecond = parts.GroupBy(part => part.Trend).MaxBy(same => same.Key)!
+                GrowthPerSecond = parts.GroupBy(part => part.Trend).MaxBy(same => RankOf(same.Key))!
                     .Sum(part => part.GrowthPerSecond),
                 OvertakenInMs = parts.Min(part => part.OvertakenInMs),
             };
+
+        // A part without a trend may be in any state, so the good news of others does not count.
+        static (LagTrend, bool) RankOf(LagTrend trend) =>
+            trend == LagTrend.Unknown ? (LagTrend.CatchingUp, true) : (trend, false);
     }
 
     /// <summary>The background work that waits on a broker; none if it is Kafka or an older FastLog. It takes Describe
@@ -95,6 +99,9 @@ public sealed partial class AdminClient
             StalledPartition = told.StalledTopic is { } topic ? new(topic, told.StalledPartition) : null,
             StalledMs = IfKnown(told.StalledMs),
             KeepsRebalancing = told.KeepsRebalancing,
+            WorstPartition = told.WorstTopic is { } worst ? new(worst, told.WorstPartition) : null,
+            WorstGrowthPerSecond = told.WorstGrowth,
+            UncommittedRecords = told.Uncommitted,
         };
 
     private async Task<IEnumerable<(Position Position, FirstUnread Unread)>> AskForUnreadAsync(

@@ -53,7 +53,11 @@ public sealed record BrokerHistoryDescription(IReadOnlyList<TrafficSample> Traff
 /// <param name="Lag">The sum over the partitions.</param>
 /// <param name="PartitionsCount">How many partitions that is: all, or of a share group those that the broker led.
 /// </param>
-public sealed record PastLag(long AtMs, long Lag, int PartitionsCount);
+public sealed record PastLag(long AtMs, long Lag, int PartitionsCount)
+{
+    /// <summary>The age of the oldest unread record then; null if unknown, as with FastLog up to 0.7.0.</summary>
+    public long? BehindMs { get; init; }
+}
 
 /// <summary>What a share group does in a partition. Totals count from when the leader began to serve it.</summary>
 /// <param name="Partition">The partition.</param>

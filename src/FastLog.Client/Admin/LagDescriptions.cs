@@ -1,6 +1,6 @@
 namespace FastLog.Client;
 
-/// <summary>Where a group's lag is heading, from best to worst.</summary>
+/// <summary>Where a group's lag is heading in its worst partition, from best to worst.</summary>
 public enum LagTrend
 {
     /// <summary>The broker has not watched the group for long enough, or does not measure trends.</summary>
@@ -9,7 +9,7 @@ public enum LagTrend
     /// <summary>Nothing is left to read.</summary>
     CaughtUp,
 
-    /// <summary>The unread records are only seconds old.</summary>
+    /// <summary>Its commits cover all but the records of the last seconds.</summary>
     KeepingUp,
 
     /// <summary>The lag shrinks.</summary>
@@ -69,12 +69,24 @@ public enum RebalanceCause
 /// <param name="WaitsForTransaction">Whether an open transaction hides it from read_committed consumers.</param>
 public sealed record FirstUnread(long Offset, long Expired, long? AgeMs, bool WaitsForTransaction);
 
-/// <summary>A group's future if it goes on as in the last two minutes. Null means unknown or never.</summary>
+/// <summary>A group's future if it goes on as it did lately. Null means unknown or never.</summary>
 /// <param name="Trend">Where its lag is heading.</param>
 public sealed record GroupOutlook(LagTrend Trend)
 {
-    /// <summary>By how many records a second the lag grows; 0 without a clear direction.</summary>
+    /// <summary>By how many records a second the lag grows; 0 without a clear direction. It is the sum over the
+    /// partitions, so it can be negative while one of them falls behind.</summary>
     public double GrowthPerSecond { get; init; }
+
+    /// <summary>The partition that makes the trend <see cref="LagTrend.Steady"/> or worse. FastLog up to 0.7.0 names
+    /// none.</summary>
+    public TopicAndPartition? WorstPartition { get; init; }
+
+    /// <summary>By how many records a second the lag grows there.</summary>
+    public double WorstGrowthPerSecond { get; init; }
+
+    /// <summary>The records in partitions that members hold without a committed offset. They count for the trend,
+    /// but not as lag. FastLog up to 0.7.0 leaves those partitions out, and reports 0.</summary>
+    public long UncommittedRecords { get; init; }
 
     /// <summary>The time until it has no lag.</summary>
     public long? CaughtUpInMs { get; init; }

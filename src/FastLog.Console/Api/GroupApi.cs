@@ -30,7 +30,8 @@ internal sealed record GroupFinding(string Group, string Reason, string Advice);
 internal sealed record RebalanceRow(long AtMs, RebalanceCause Cause, string? MemberId, string Reason);
 
 /// <summary>How far a group is in a partition. 'behindMs' is the age of the first record it has not read.
-/// 'problem' says why the end is not known. 'inFlight' counts the records that a share group's members hold.</summary>
+/// 'problem' says why the end is not known. 'inFlight' counts the records that a share group's members hold.
+/// 'uncommitted' counts the records of a partition without a committed offset, which has no lag.</summary>
 internal sealed record LagRow(
     string Topic,
     int Partition,
@@ -40,7 +41,8 @@ internal sealed record LagRow(
     long? BehindMs,
     string? ClientId,
     string? Problem,
-    long? InFlight);
+    long? InFlight,
+    long? Uncommitted);
 
 /// <summary>What a share group does. The totals count from when each leader began to serve its partition.</summary>
 internal sealed record QueueState(
@@ -179,7 +181,8 @@ internal static class GroupApi
                 BehindMs(item),
                 item.Owner?.ClientId,
                 item.Problem,
-                queues.GetValueOrDefault(item.Partition)?.InFlight))),
+                queues.GetValueOrDefault(item.Partition)?.InFlight,
+                item.Uncommitted))),
             [.. history.Where(sample => sample.AtMs > afterMs)],
             queues.Count == 0 ? null : new(
                 queues.Values.Sum(queue => queue.InFlight),

@@ -25,10 +25,23 @@ internal static class GroupFindings
         }
         else if (outlook.Trend == LagTrend.FallingBehind)
         {
-            var rate = outlook.GrowthPerSecond < 1.5
-                ? Invariant($"{60 * outlook.GrowthPerSecond:0.#} records a minute")
-                : Invariant($"{outlook.GrowthPerSecond:N0} records a second");
-            yield return ($"The group reads more slowly than producers write: its lag grows by {rate}.", Relief(lag));
+            yield return FallingBehind(lag, outlook);
+        }
+
+        // Every new group is without a commit for a moment, and share groups never commit.
+        if (report.Standing.Uncommitted > 0 && outlook.Trend >= LagTrend.Steady && lag.Group.Type != "share")
+        {
+            yield return Uncommitted([.. lag.Partitions.Where(one => one.Uncommitted > 0)], outlook);
+        }
+
+        if (lag.Partitions.Where(one => one.IsBeyondEnd).ToList() is [var beyond, .. var others])
+        {
+            yield return (
+                $"The group's offset in {beyond.Partition} is {beyond.Committed}, beyond the end of the log at "
+                    + $"{beyond.End}.{Likewise(others.Count)}",
+                "The log was truncated or restored, or the offset was set by mistake. Its consumers go on where "
+                    + "auto.offset.reset says, or skip records if the log reaches that offset first. Stop them, and "
+                    + "choose an offset with 'fastlog group reset-offsets'.");
         }
 
         if (report.Standing.Expired is > 0 and var expired)
@@ -93,6 +106,47 @@ internal static class GroupFindings
                     + "topic, delete those offsets with 'fastlog group delete GROUP --topic TOPIC'."),
         };
     }
+
+    private static (string, string) FallingBehind(GroupLag lag, GroupOutlook outlook)
+    {
+        var worst = lag.Partitions.FirstOrDefault(one => one.Partition == outlook.WorstPartition);
+        if (worst is null || lag.Partitions.Count == 1
+            || outlook.WorstGrowthPerSecond < SkewedShare * outlook.GrowthPerSecond)
+        {
+            return (
+                $"The group reads more slowly than producers write: its lag grows by {Rate(outlook.GrowthPerSecond)}.",
+                Relief(lag));
+        }
+
+        var reader = worst.Owner is { } owner ? GroupReport.NameOf(owner.ClientId, owner.Host) : "its consumer";
+        return (
+            $"The group reads {worst.Partition} more slowly than producers write: its lag there grows by "
+                + $"{Rate(outlook.WorstGrowthPerSecond)}.",
+            lag.Group.Members.Count == 0 || lag.Group.Type == "share"
+                ? Relief(lag)
+                : $"Check {reader}, and whether a few keys get most of the records.");
+
+        static string Rate(double perSecond) => perSecond < 1.5
+            ? Invariant($"{60 * perSecond:0.#} records a minute")
+            : Invariant($"{perSecond:N0} records a second");
+    }
+
+    private static (string, string) Uncommitted(List<PartitionLag> partitions, GroupOutlook outlook)
+    {
+        var worst = partitions.MaxBy(one => (one.Partition == outlook.StalledPartition, one.Uncommitted))!;
+        var reader = worst.Owner is { } owner ? GroupReport.NameOf(owner.ClientId, owner.Host) : "a member";
+        var isStalled = worst.Partition == outlook.StalledPartition;
+        return (
+            $"The group has committed no offset in {worst.Partition}, although {reader} has that partition. "
+                + Invariant($"Its log has {worst.Uncommitted:N0} {(worst.Uncommitted == 1 ? "record" : "records")}")
+                + (isStalled ? $", and new ones have waited {GroupStanding.ShowTime(outlook.StalledMs ?? 0)}." : ".")
+                + Likewise(partitions.Count - 1),
+            "That client hangs, fails on its first record, or does not commit. Read its log."
+                + (isStalled ? "" : " If it began at the end on purpose, this ends with its first commit."));
+    }
+
+    private static string Likewise(int othersCount) =>
+        othersCount == 0 ? "" : $" The same holds for {othersCount} more of its partitions.";
 
     private static string Relief(GroupLag lag)
     {

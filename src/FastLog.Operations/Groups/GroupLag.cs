@@ -18,26 +18,33 @@ public sealed record PartitionLag(
 
     /// <summary>The unread offsets that the log still has; null where one side is not known. After a
     /// truncation of the log it is 0.</summary>
-    public long? Lag =>
-        ShareLag ?? ((Unread?.Offset ?? Committed) is { } first && End is { } end ? Math.Max(0, end - first) : null);
+    public long? Lag => ShareLag ?? (Committed is null ? null : UnreadCount);
+
+    /// <summary>The records in a partition without a committed offset, which has no lag; otherwise null.</summary>
+    internal long? Uncommitted => Committed is null && ShareLag is null ? UnreadCount : null;
+
+    /// <summary>Whether the committed offset is one that the log has not reached.</summary>
+    internal bool IsBeyondEnd => Committed > End;
 
     /// <summary>The age of the first unread record; 0 without one, and null if unknown.</summary>
-    internal long? BehindMs => Lag == 0 ? 0 : Unread?.AgeMs;
+    internal long? BehindMs => (Lag ?? Uncommitted) == 0 ? 0 : Unread?.AgeMs;
 
     /// <summary>What the leader found from the committed offset on; null if it was not asked or did not answer.
     /// </summary>
     internal FirstUnread? Unread { get; init; }
+
+    private long? UnreadCount => End is { } end ? Math.Max(0, end - (Unread?.Offset ?? Committed ?? 0)) : null;
 
     /// <summary>Asks the leaders where the lag of these begins.</summary>
     /// <returns>A function that adds the answer to one of them.</returns>
     internal static async Task<Func<PartitionLag, PartitionLag>> FindUnreadAsync(
         AdminClient admin, IEnumerable<PartitionLag> partitions, CancellationToken cancellationToken)
     {
-        var behind = partitions.Where(one => one.Committed < one.End).Select(PositionOf);
+        var behind = partitions.Where(one => (one.Committed ?? 0) < one.End).Select(PositionOf);
         var found = await admin.FindUnreadAsync(behind, cancellationToken).ConfigureAwait(false);
         return one => one with { Unread = found.GetValueOrDefault(PositionOf(one)) };
 
-        static (TopicAndPartition, long) PositionOf(PartitionLag one) => (one.Partition, one.Committed ?? -1);
+        static (TopicAndPartition, long) PositionOf(PartitionLag one) => (one.Partition, one.Committed ?? 0);
     }
 }
 

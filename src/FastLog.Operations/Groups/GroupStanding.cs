@@ -18,6 +18,12 @@ internal sealed record GroupStanding(long? BehindMs, long Expired, bool HasMembe
     [JsonIgnore]
     public long RankMs { get; private init; }
 
+    /// <summary>The records in partitions that members hold without a committed offset. They are not lag.</summary>
+    public long Uncommitted { get; private init; }
+
+    /// <summary>The first partition whose committed offset is beyond the end of its log.</summary>
+    public TopicAndPartition? BeyondEnd { get; private init; }
+
     /// <summary>The trend in a word or two.</summary>
     public string Label => Outlook.Trend switch
     {
@@ -27,7 +33,16 @@ internal sealed record GroupStanding(long? BehindMs, long Expired, bool HasMembe
         LagTrend.Steady => "not catching up",
         LagTrend.FallingBehind => "falling behind",
         LagTrend.Stalled => HasMembers ? "stuck" : "not reading",
-        _ => "no trend yet",
+        _ => BeyondEnd is null ? "no trend yet" : "beyond the end",
+    };
+
+    /// <summary>Where the trouble is, in words.</summary>
+    public string? Detail => this switch
+    {
+        { BeyondEnd: { } partition } => $"{partition} ends before the committed offset",
+        { Uncommitted: > 0 } => Invariant($"{Uncommitted:N0} unread without a commit"),
+        { Outlook.WorstPartition: { } partition, HasSeveralPartitions: true } => $"worst in {partition}",
+        _ => null,
     };
 
     /// <summary>What comes of it, in words.</summary>
@@ -39,20 +54,28 @@ internal sealed record GroupStanding(long? BehindMs, long Expired, bool HasMembe
         _ => null,
     };
 
+    private bool HasSeveralPartitions { get; init; }
+
+    // The outlook of a share group is joined from its leaders, and does not show whether one is missing.
+    private bool IsWatchedAsOne { get; init; }
+
     public static GroupStanding Of(IReadOnlyList<PartitionLag> partitions, string state)
     {
-        // The age of some partitions alone would be too low, and look like good news.
-        var committed = partitions.Where(one => one.Committed is not null).ToList();
-        // A member may hang before its first commit.
-        var isDone = committed.Count > 0 && partitions.All(one => one.Lag == 0 || one is { Committed: null, End: 0 });
+        var isDone = partitions.Count > 0
+            && partitions.All(one => (one.Lag ?? one.Uncommitted) == 0 && !one.IsBeyondEnd);
         return new(
-            committed.TrueForAll(one => one.BehindMs is not null) ? committed.Max(one => one.BehindMs) : null,
+            // The age of some partitions alone would be too low, and look like good news.
+            partitions.All(one => one.BehindMs is not null) ? partitions.Max(one => one.BehindMs) : null,
             // A single offset may have been a transaction marker.
-            committed.Sum(one => one.Unread?.Expired > 1 ? one.Unread.Expired : 0),
+            partitions.Sum(one => one is { Committed: not null, Unread.Expired: > 1 } ? one.Unread.Expired : 0),
             state != "Empty",
             new(isDone ? LagTrend.CaughtUp : LagTrend.Unknown))
         {
-            RankMs = committed.Max(one => one.BehindMs ?? (long?)OutlookAgeMsMax) ?? 0,
+            RankMs = partitions.Max(one => (one.IsBeyondEnd ? null : one.BehindMs) ?? (long?)OutlookAgeMsMax) ?? 0,
+            Uncommitted = partitions.Sum(one => one.Uncommitted) ?? 0,
+            BeyondEnd = partitions.FirstOrDefault(one => one.IsBeyondEnd)?.Partition,
+            HasSeveralPartitions = partitions.Count > 1,
+            IsWatchedAsOne = partitions.Count > 0 && partitions.All(one => one is { End: not null, ShareLag: null }),
         };
     }
 
@@ -65,9 +88,12 @@ internal sealed record GroupStanding(long? BehindMs, long Expired, bool HasMembe
         Outlook = told switch
         {
             null => Outlook,
-            _ when Outlook.Trend == LagTrend.CaughtUp => Outlook with { KeepsRebalancing = told.KeepsRebalancing },
-            { Trend: LagTrend.CaughtUp } =>
-                told with { Trend = BehindMs is > 0 and <= OutlookAgeMsMax ? LagTrend.KeepingUp : LagTrend.Unknown },
+            _ when Outlook.Trend == LagTrend.CaughtUp || IsTooGood(told) =>
+                Outlook with { KeepsRebalancing = told.KeepsRebalancing },
+            // What is unread has come since the broker looked.
+            { Trend: LagTrend.CaughtUp } when IsWatchedAsOne || BehindMs is > 0 and <= OutlookAgeMsMax =>
+                told with { Trend = LagTrend.KeepingUp },
+            { Trend: LagTrend.CaughtUp } => told with { Trend = LagTrend.Unknown },
             _ => told,
         },
     };
@@ -79,4 +105,9 @@ internal sealed record GroupStanding(long? BehindMs, long Expired, bool HasMembe
         < 48 * 3600 and var seconds => Invariant($"{seconds / 3600:0} h"),
         var seconds => Invariant($"{seconds / 86400:0} d"),
     };
+
+    /// <summary>Whether good news leaves out a partition, as that of FastLog up to 0.7.0 does.</summary>
+    private bool IsTooGood(GroupOutlook told) =>
+        told.Trend is LagTrend.CaughtUp or LagTrend.KeepingUp or LagTrend.CatchingUp
+        && (BeyondEnd is not null || (Uncommitted > 0 && told.UncommittedRecords == 0));
 }

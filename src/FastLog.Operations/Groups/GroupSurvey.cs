@@ -29,13 +29,13 @@ public static class GroupSurvey
     {
         var cluster = await admin.DescribeClusterAsync(cancellationToken).ConfigureAwait(false);
         var listed = await Task.WhenAll(cluster.Brokers.Select(broker =>
-            admin.ListCoordinatedGroupsAsync(broker.NodeId, cancellationToken))).ConfigureAwait(false);
+            ReadBrokerAsync(admin, broker.NodeId, cancellationToken))).ConfigureAwait(false);
         var groups = listed.SelectMany(ofBroker => ofBroker).DistinctBy(item => item.Group.GroupId)
             .OrderBy(item => item.Group.GroupId, StringComparer.Ordinal).ToList();
-        var ends = await new OffsetSurvey(admin, groups.SelectMany(item => item.Offsets?.Keys ?? []).Distinct())
+        var positions = groups.SelectMany(item => item.Positions ?? []);
+        var ends = await new OffsetSurvey(admin, positions.Select(one => one.Partition).Distinct())
             .AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
-        var withUnread = await PartitionLag
-            .FindUnreadAsync(admin, groups.SelectMany(item => item.Offsets?.Select(LagOf) ?? []), cancellationToken)
+        var withUnread = await PartitionLag.FindUnreadAsync(admin, positions.Select(WithEnd), cancellationToken)
             .ConfigureAwait(false);
         var surveyed = new SurveyedGroup[groups.Count];
         var limits = new ParallelOptions
@@ -45,25 +45,42 @@ public static class GroupSurvey
         };
         await Parallel.ForAsync(0, groups.Count, limits, async (index, token) =>
         {
-            var (group, offsets) = groups[index];
-            // Share groups commit nothing, and members may read without having committed yet.
-            var partitions = offsets is null || (offsets.Count == 0 && group.State != "Empty")
+            var (group, known) = groups[index];
+            // Share groups commit nothing.
+            var partitions = known is null
                 ? await ReadSingleAsync(admin, group.GroupId, token).ConfigureAwait(false)
-                : [.. offsets.Select(LagOf).Select(withUnread)];
+                : [.. known.Select(WithEnd).Select(withUnread)];
             surveyed[index] = new(group, partitions.GroupBy(item => item.Partition.Topic, item => item.Lag)
                 .ToDictionary(topic => topic.Key, Sum))
             {
-                IsPartial = offsets?.Keys.All(ends.ContainsKey) == false,
+                IsPartial = known?.TrueForAll(one => ends.ContainsKey(one.Partition)) == false,
                 Standing = GroupStanding.Of(partitions, group.State),
             };
         }).ConfigureAwait(false);
         return surveyed;
 
-        PartitionLag LagOf(KeyValuePair<TopicAndPartition, OffsetAndMetadata> at) =>
-            new(at.Key, at.Value.Offset, ends.TryGetValue(at.Key, out var end) ? end : null, null);
+        PartitionLag WithEnd(PartitionLag one) =>
+            one with { End = ends.TryGetValue(one.Partition, out var end) ? end : null };
     }
 
     internal static long? Sum(IEnumerable<long?> lags) => lags.Any(lag => lag is not null) ? lags.Sum() : null;
+
+    /// <summary>A broker's groups, each with the partitions that it has committed for or that a member owns.</summary>
+    private static async Task<List<(GroupListing Group, List<PartitionLag>? Positions)>> ReadBrokerAsync(
+        AdminClient admin, int brokerId, CancellationToken cancellationToken)
+    {
+        var groups = await admin.ListCoordinatedGroupsAsync(brokerId, cancellationToken).ConfigureAwait(false);
+        var assigned = (await admin
+            .ListAssignedPartitionsAsync(brokerId, groups.Select(one => one.Group), cancellationToken)
+            .ConfigureAwait(false)).ToLookup(one => one.GroupId, one => one.Partition);
+        return
+        [
+            .. groups.Select(one => (one.Group, one.Offsets?.Keys.Union(assigned[one.Group.GroupId])
+                .Select(partition => new PartitionLag(
+                    partition, one.Offsets.TryGetValue(partition, out var at) ? at.Offset : null, null, null))
+                .ToList())),
+        ];
+    }
 
     private static async Task<IReadOnlyList<PartitionLag>> ReadSingleAsync(
         AdminClient admin, string groupId, CancellationToken cancellationToken)

@@ -106,6 +106,54 @@ public sealed class LagTests(LagTests.Node node) : IClassFixture<LagTests.Node>
         Assert.Matches(@"on 127.0.0.1 left \(removed by an operator\)", (string?)state["rebalances"]![0]!["reason"]);
     }
 
+    [Theory]
+    [InlineData(GroupProtocol.Classic)]
+    [InlineData(GroupProtocol.Consumer)]
+    public async Task A_partition_that_a_member_holds_without_a_commit_counts(GroupProtocol protocol)
+    {
+        var (id, other) = ($"holding-{protocol}", $"unread-{protocol}");
+        await CreateAsync(id, committed: 0);
+        await Admin.CreateTopicAsync(new NewTopic(other));
+        await using var producer = new Producer(new() { BootstrapServers = Servers });
+        await WriteAsync(producer, other, 9, 8, 7);
+        await Admin.DeleteRecordsAsync(new(other, 0), 1);
+        await using var consumer = new Consumer(new()
+        {
+            BootstrapServers = Servers,
+            GroupId = id,
+            GroupProtocol = protocol,
+            EnableAutoCommit = false,
+            OffsetReset = OffsetReset.Earliest,
+        });
+        consumer.Subscribe([id, other]);
+        await consumer.RecordsAsync(Wait.Timeout()).FirstAsync();
+
+        await UntilAllSayAsync(id, lag: 0, hours: 8);
+
+        var outlook = (await Admin.DescribeGroupOutlooksAsync([id]))[id];
+        var listed = (await GroupSurvey.ReadAsync(Admin, default)).Single(one => one.Group.GroupId == id);
+        var standing = (await node.Console.GetAsync($"group?id={id}"))["group"]!["standing"]!;
+        Assert.Equal(2, outlook.UncommittedRecords);
+        Assert.DoesNotContain(outlook.Trend, (LagTrend[])[LagTrend.CaughtUp, LagTrend.KeepingUp]);
+        Assert.Null(listed.Topics[other]);
+        Assert.Equal(("2 unread without a commit", 0), ((string?)standing["detail"], (int)standing["expired"]!));
+        Assert.Contains(
+            $$"""fastlog_group_uncommitted_records{group="{{id}}"} 2""",
+            await node.Console.Http.GetStringAsync("/metrics"));
+    }
+
+    [Fact]
+    public async Task An_offset_beyond_the_end_is_named()
+    {
+        await CreateAsync("beyond", committed: 500);
+
+        await UntilAllSayAsync("beyond", lag: 0, hours: 0);
+
+        var state = await node.Console.GetAsync("group?id=beyond");
+        Assert.Equal("beyond the end", (string?)state["group"]!["standing"]!["label"]);
+        Assert.Contains("beyond-0 is 500, beyond the end of the log at 0", (string?)state["findings"]![0]!["reason"]);
+    }
+
     [Fact]
     public async Task Ages_outlooks_and_rebalances_take_the_rights_that_offsets_do()
     {
@@ -150,7 +198,7 @@ public sealed class LagTests(LagTests.Node node) : IClassFixture<LagTests.Node>
     /// <summary>Asks the metrics, the console's list and its chart, and what the commands use.</summary>
     private async Task UntilAllSayAsync(string id, long lag, long hours)
     {
-        long?[] expected = [lag, lag, lag, lag, lag, hours, hours], said = [];
+        long?[] expected = [lag, lag, lag, lag, lag, hours, hours, hours], said = [];
         await Wait.UntilAsync(async () =>
         {
             await node.Console.Broker.History!.SampleAsync(default);
@@ -166,6 +214,7 @@ public sealed class LagTests(LagTests.Node node) : IClassFixture<LagTests.Node>
                 (await GroupSurvey.ReadAsync(Admin, default)).SingleOrDefault(one => one.Group.GroupId == id)?.Lag,
                 Metric(metrics, "behind_seconds") * 1000 / HourMs,
                 (long?)row?["standing"]?["behindMs"] / HourMs,
+                (await Admin.DescribeGroupActivityAsync(id, 1)).Lags is [.., var past] ? past.BehindMs / HourMs : null,
             ];
             return said.SequenceEqual(expected);
         }).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -129,12 +129,15 @@ internal static class GroupOutput
     }
 
     private static string TrendOf(GroupStanding standing) => standing.Label
+        + (standing.Detail is { } detail ? $", {detail}" : "")
         + (standing.Forecast is { } forecast ? $", {forecast}" : "")
         + (standing.Outlook.KeepsRebalancing ? ", keeps rebalancing" : "");
 
     private static void WriteVerdict(GroupDocument document, TextWriter to)
     {
-        if (document.Standing is { BehindMs: > 0 and var behindMs } standing)
+        // Records with timestamps in the future are unread and have no age.
+        if (document.Standing is { BehindMs: { } behindMs } standing
+            && (behindMs > 0 || document.Lag > 0 || standing.Uncommitted > 0))
         {
             to.WriteLine($"The oldest unread record is {Age.Show(behindMs)} old: {TrendOf(standing)}.");
         }
@@ -217,7 +220,8 @@ internal static class GroupOutput
             item.Owner?.MemberId,
             item.Owner?.ClientId,
             item.Owner?.Host,
-            item.BehindMs))],
+            item.BehindMs,
+            item.Uncommitted))],
         report.CoordinatorId,
         report.Standing,
         [.. report.Findings.Select(finding => new FindingDocument(finding.Reason, finding.Advice))],
@@ -271,5 +275,6 @@ internal static class GroupOutput
         string? MemberId,
         string? ClientId,
         string? Host,
-        long? BehindMs);
+        long? BehindMs,
+        long? Uncommitted);
 }

@@ -23,13 +23,15 @@ public class GroupOutputTests
     public void Lag_is_shown_where_both_ends_are_known()
     {
         Assert.Equal(
-            """
+            $"""
             Group billing   state Stable   type consumer   assignor uniform   epoch 4   members 1   lag 10   coordinator 2
               TOPIC   PARTITION  CURRENT  END  LAG  MEMBER  CLIENT  HOST       BEHIND
               orders          0       90  100   10  m-1     app     /10.0.0.1       -
               orders          1      100   60    0  -       -       -           0.0 s
               orders          2        -    7    -  m-1     app     /10.0.0.1       -
               gone            0        5    -    -  -       -       -               -
+            The group's offset in orders-1 is 100, beyond the end of the log at 60.
+              {Assert.Single(new GroupReport(Lag, null, 2, []).Findings).Advice}
 
             """.ReplaceLineEndings(),
             Shown(GroupView.Lag));
@@ -88,12 +90,73 @@ public class GroupOutputTests
         Assert.Equal(("caught up", null, "no trend yet"), (alone.Label, alone.Forecast, both.Label));
     }
 
+    [Theory]
+    [InlineData(LagTrend.CaughtUp)]
+    [InlineData(LagTrend.KeepingUp)]
+    [InlineData(LagTrend.CatchingUp)]
+    public void Good_news_that_leaves_a_partition_out_is_not_shown(LagTrend trend)
+    {
+        var told = new GroupOutlook(trend) { CaughtUpInMs = 5_000 };
+
+        var beyond = GroupStanding.Of([Lag.Partitions[1]], "Stable").With(told);
+        var unread = GroupStanding.Of([Lag.Partitions[0], Lag.Partitions[2]], "Stable").With(told);
+
+        Assert.Equal(("beyond the end", "orders-1 ends before the committed offset"), (beyond.Label, beyond.Detail));
+        Assert.Equal(("no trend yet", "7 unread without a commit"), (unread.Label, unread.Detail));
+        Assert.Null(beyond.Forecast ?? unread.Forecast);
+    }
+
+    [Fact]
+    public void Old_timestamps_on_records_that_came_since_the_broker_looked_are_no_delay()
+    {
+        var fresh = Lag.Partitions[0] with { Unread = new(90, 0, AgeMs: 86_400_000, false) };
+
+        Assert.Equal("keeping up", GroupStanding.Of([fresh], "Stable").With(new(LagTrend.CaughtUp)).Label);
+    }
+
+    [Fact]
+    public void A_partition_without_a_commit_counts_for_all_but_the_lag()
+    {
+        var done = new PartitionLag(new("orders", 0), 100, 100, Member);
+        var unread = Lag.Partitions[2] with { Unread = new(3, Expired: 3, 600_000, false) };
+        var outlook = new GroupOutlook(LagTrend.Stalled) { StalledPartition = unread.Partition, StalledMs = 95_000 };
+        var report = new GroupReport(Lag with { Partitions = [done, unread] }, outlook, 2, []);
+
+        Assert.Equal((0, 4, 0), (report.Lag.Total, report.Standing.Uncommitted, report.Standing.Expired));
+        Assert.Equal(("stuck", 600_000), (report.Standing.Label, report.Standing.BehindMs));
+        Assert.Equal(
+            "The group has committed no offset in orders-2, although client app on 10.0.0.1 has that partition. "
+                + "Its log has 4 records, and new ones have waited 95 s.",
+            Assert.Single(report.Findings).Reason);
+    }
+
+    [Theory]
+    [InlineData(-350, "orders-0 more slowly than producers write: its lag there grows by 150 records", "few keys")]
+    [InlineData(300, "reads more slowly than producers write: its lag grows by 300 records", "Add consumers")]
+    public void A_partition_that_falls_behind_alone_is_named(double growth, string reason, string advice)
+    {
+        PartitionLag[] partitions = [Lag.Partitions[0], new(new("orders", 2), 80, 100, Member)];
+        var outlook = new GroupOutlook(LagTrend.FallingBehind)
+        {
+            GrowthPerSecond = growth,
+            WorstPartition = new("orders", 0),
+            WorstGrowthPerSecond = 150,
+        };
+        var report = new GroupReport(Lag with { Partitions = partitions }, outlook, 2, []);
+
+        var finding = Assert.Single(report.Findings);
+        Assert.Contains(reason, finding.Reason);
+        Assert.Contains(advice, finding.Advice);
+        Assert.Equal("worst in orders-0", report.Standing.Detail);
+    }
+
     [Fact]
     public void Endless_rebalances_are_blamed_on_why_members_go()
     {
         var joined = new GroupRebalance(0, RebalanceCause.Joined, 1, "m-1", "app", "/10.0.0.1", null);
         var outlook = new GroupOutlook(LagTrend.Steady) { KeepsRebalancing = true };
-        var report = new GroupReport(Lag, outlook, 2, [joined, joined with { Cause = RebalanceCause.TooSlow }, joined]);
+        var lag = Lag with { Partitions = [Lag.Partitions[0]] };
+        var report = new GroupReport(lag, outlook, 2, [joined, joined with { Cause = RebalanceCause.TooSlow }, joined]);
         var shown = new StringWriter();
 
         GroupOutput.Describe(report, GroupView.Rebalances, isJson: false, shown);
