@@ -4,8 +4,9 @@ using FastLog.Operations.Groups;
 
 namespace FastLog.WebConsole.Views;
 
-/// <summary>A group's lag at one moment: in all, and in the partitions that are furthest behind.</summary>
-internal sealed record LagSample(long AtMs, long Total, IReadOnlyDictionary<string, long> Partitions);
+/// <summary>A group's lag at one moment: in all, in the partitions that are furthest behind, and as the age of its
+/// oldest unread record, which is null if unknown.</summary>
+internal sealed record LagSample(long AtMs, long Total, IReadOnlyDictionary<string, long> Partitions, long? BehindMs);
 
 /// <summary>The last hour of the groups that were looked at last. They are sampled on after the page closes.</summary>
 internal sealed class LagHistory
@@ -32,7 +33,8 @@ internal sealed class LagHistory
             select new LagSample(
                 parts.Key,
                 isShared ? parts.Sum(part => part.Lag) : parts.Max(part => part.Lag),
-                ReadOnlyDictionary<string, long>.Empty);
+                ReadOnlyDictionary<string, long>.Empty,
+                isShared && parts.Any(part => part.BehindMs is null) ? null : parts.Max(part => part.BehindMs));
         return totals.Concat(own);
     }
 
@@ -83,9 +85,13 @@ internal sealed class LagHistory
         }
     }
 
-    private static LagSample SampleOf(GroupLag lag, long nowMs) => new(nowMs, lag.Total ?? 0, lag.Partitions
-        .Where(partition => partition.Lag is not null)
-        .OrderByDescending(partition => partition.Lag)
-        .Take(PartitionsMax)
-        .ToDictionary(partition => partition.Partition.ToString(), partition => partition.Lag!.Value));
+    private static LagSample SampleOf(GroupLag lag, long nowMs) => new(
+        nowMs,
+        lag.Total ?? 0,
+        lag.Partitions
+            .Where(partition => partition.Lag is not null)
+            .OrderByDescending(partition => partition.Lag)
+            .Take(PartitionsMax)
+            .ToDictionary(partition => partition.Partition.ToString(), partition => partition.Lag!.Value),
+        GroupStanding.Of(lag.Partitions, lag.Group.State).BehindMs);
 }

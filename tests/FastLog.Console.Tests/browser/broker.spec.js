@@ -128,7 +128,7 @@ test("a topic shows its records and consumers, groups are sorted by lag, and the
   await user.inspect("consumers");
   await user.click("Records");
   await expect(user.rows("Records")).toHaveCount(30);
-  await user.click("Empty");
+  await user.click("Delete all records");
   await user.fill({ confirm: "clicks" }, user.dialog);
   await user.inspect("empty-topic");
   await user.submit();
@@ -299,6 +299,7 @@ test("a group shows members and lag, is reset and deleted", async ({ page, user 
   await expect(user.rows("Lag by partition")).toHaveText(Array(3).fill(/100200100 [\d.]+ min/));
   await expect(page.getByRole("img", { name: "Chart: Total lag" })).toBeVisible();
   await user.sees("Records 300");
+  await user.sees(/Oldest unread record [\d.]+ (s|min)/);
   await user.inspect("group");
   await user.act("Delete", { confirm: id });
   await user.sees("No groups yet");
@@ -334,6 +335,18 @@ test("one group catches up, another falls behind, and time ranks them", async ({
       await shows({ timeout: 1500 });
     }).toPass({ timeout: 100_000, intervals: [0] });
 
+  // A chart's labels are only pixels, so each canvas notes the times that it has drawn.
+  await page.addInitScript(() => {
+    const { clearRect, fillText } = CanvasRenderingContext2D.prototype;
+    CanvasRenderingContext2D.prototype.clearRect = function (...area) {
+      this.canvas.times = [];
+      clearRect.apply(this, area);
+    };
+    CanvasRenderingContext2D.prototype.fillText = function (text, ...place) {
+      if (/^\d\d:\d\d/.test(text)) this.canvas.times.push(text);
+      fillText.call(this, text, ...place);
+    };
+  });
   await page.goto(`${broker.url}#/groups`);
   await meanwhile((briefly) =>
     expect(user.rows("groups")).toHaveText(
@@ -344,6 +357,13 @@ test("one group catches up, another falls behind, and time ranks them", async ({
   await user.click("slow");
   await meanwhile((briefly) => expect(page.getByRole("article")).toContainText("more slowly than producers", briefly));
   await user.inspect("falling-behind");
+  // On a phone the charts are equally wide, so the same range of time has the same labels.
+  await page.setViewportSize({ width: 390, height: 800 });
+  await expect(async () => {
+    const [times, ...others] = await page.locator(".chart canvas").evaluateAll((all) => all.map((one) => one.times));
+    expect(times.length).toBeGreaterThan(1);
+    expect(others).toEqual([times, times]);
+  }).toPass({ timeout: 60_000 });
   for (const id of ["quick", "slow"]) await broker.api("DELETE", `group?id=${id}`);
 });
 
@@ -419,7 +439,7 @@ test("a mirror shows its lag, and is paused and resumed", async ({ page, user })
   await user.click("orders");
   await user.sees("This topic is a read-only copy of mirror old");
   await user.sees("Copy: paused");
-  await expect(page.getByRole("button", { name: /^(Produce|Empty|Add partitions)$/ })).toHaveCount(0);
+  await expect(page.getByRole("button", { name: /^(Produce|Delete all records|Add partitions)$/ })).toHaveCount(0);
   await user.inspect("mirrored-topic");
   await expect(copy.api("DELETE", "topics/orders/records")).rejects.toThrow("read-only copy of mirror old");
   await user.click("old");

@@ -109,7 +109,7 @@ async function takeTrouble() {
   await take("search", search);
   await take("record", search, { then: () => page.locator("button.opens").first().click() });
   await take("download", search, { then: () => click("Download") });
-  await take("empty", search, { then: () => click("Empty") });
+  await take("empty", search, { then: () => click("Delete all records") });
   await take("reassign-topic", "topics?id=clicks&tab=partitions", { then: () => click("Reassign topic") });
   await take("plan", "reassignments?plan=topic&topic=archive&brokers=1,2&factor=2");
   await click("Start");

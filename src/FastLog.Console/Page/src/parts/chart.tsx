@@ -12,13 +12,43 @@ const grid = { stroke: "#8b95a52a", width: 1 };
 /** Local time as 18:30:00, whichever locales the browser has. */
 const clock = (ms: number) => new Date(ms).toTimeString().slice(0, 8);
 
+const secondsSteps = [1, 2, 5, 10, 15, 20, 30];
+const minutesSteps = [1, 2, 3, 5, 10, 15, 20, 30, 60];
+
+/** The steps of an axis that counts in other units than tens. */
+export const steps = {
+  bytes: Array.from({ length: 45 }, (_, at) => 2 ** at),
+  milliseconds: [
+    ...[1, 2, 5, 10, 20, 50, 100, 200, 500],
+    ...secondsSteps.map((seconds) => seconds * 1e3),
+    ...minutesSteps.map((minutes) => minutes * 6e4),
+    ...[2, 3, 6, 12].map((hours) => hours * 36e5),
+    ...[1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000].map((days) => days * 864e5),
+  ],
+};
+
+/** Round times, in seconds, as close together as their labels allow. Whole minutes have shorter labels. */
+function timeSplits({ bbox }: uPlot, _: number, from: number, to: number) {
+  const pixelsPerSecond = bbox.width / uPlot.pxRatio / (to - from);
+  const step =
+    secondsSteps.find((seconds) => seconds * pixelsPerSecond >= 58) ??
+    minutesSteps.map((minutes) => minutes * 60).find((seconds) => seconds * pixelsPerSecond >= 48) ??
+    Math.ceil((to - from) / 4 / 3600) * 3600;
+  const first = Math.ceil(from / step);
+  return Array.from({ length: Math.floor(to / step) - first + 1 }, (_, at) => (first + at) * step);
+}
+
+const timeLabels = (_: uPlot, splits: number[]) =>
+  splits.map((at) => clock(at * 1000).slice(0, splits.every((one) => one % 60 === 0) ? 5 : 8));
+
 type Props<T> = {
   title: string;
+  /** They decide the range of time, so charts beside each other take the same ones, with null where one has none. */
   samples: T[];
   series: Record<string, (sample: T) => number | null>;
   format: (value: number | null) => string;
-  /** Whether the axis is divided by powers of two, as bytes are. */
-  binary?: boolean;
+  /** One of `steps`. */
+  incrs?: number[];
 };
 
 /** Where points are too many to draw, those without neighbors still are: no line shows them. */
@@ -27,7 +57,7 @@ function lonely({ data }: uPlot, series: number, showsAll: boolean) {
   return showsAll ? null : [...data[0].keys()].filter((at) => has(at) && !has(at - 1) && !has(at + 1));
 }
 
-export function Chart<T extends { atMs: number }>({ title, samples, series, format, binary }: Props<T>) {
+export function Chart<T extends { atMs: number }>({ title, samples, series, format, incrs }: Props<T>) {
   const box = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot>(null);
   const [pointed, setPointed] = useState<number | null>(null);
@@ -55,10 +85,10 @@ export function Chart<T extends { atMs: number }>({ title, samples, series, form
           {
             ...axis,
             size: 26,
-            space: 70,
             gap: 8,
             grid,
-            values: (_, ticks) => ticks.map((at) => clock(at * 1000)),
+            splits: timeSplits,
+            values: timeLabels,
           },
           {
             ...axis,
@@ -66,7 +96,7 @@ export function Chart<T extends { atMs: number }>({ title, samples, series, form
             space: 26,
             grid,
             values: (_, ticks) => ticks.map(format),
-            ...(binary && { incrs: Array.from({ length: 45 }, (_, at) => 2 ** at) }),
+            ...(incrs && { incrs }),
           },
         ],
         series: [

@@ -1,6 +1,6 @@
 import { get, lastHour, type Paged, send, usePolled } from "../api";
 import { capital, compact, count, duration, plural, time } from "../format";
-import { Chart } from "../parts/chart";
+import { Chart, steps } from "../parts/chart";
 import { Action } from "../parts/forms";
 import { Badge, Bar, Finding, Heading, Loaded, Missing, Stat, Tabs } from "../parts/layout";
 import { type Column, Filter, List, PagedTable, Table } from "../parts/tables";
@@ -9,7 +9,7 @@ import { Backlogs } from "./backlogs";
 import { Configs } from "./configs";
 import { DeadLetters, type Queue, QueueFigures } from "./queue";
 import { Reset } from "./reset";
-import { type GroupFinding, type Standing, timeBehind, toneOf, Trend } from "./standing";
+import { type GroupFinding, noteOf, type Standing, timeBehind, toneOf, Trend } from "./standing";
 
 type GroupRow = {
   id: string;
@@ -23,9 +23,9 @@ type GroupRow = {
 };
 export type TopicPartition = { topic: string; partition: number };
 type LagRow = TopicPartition &
-  Record<"committed" | "end" | "lag" | "behindMs" | "inFlight", number | null> &
+  Record<"committed" | "end" | "lag" | "behindMs" | "inFlight" | "uncommitted", number | null> &
   Record<"clientId" | "problem", string | null>;
-type Sample = { atMs: number; total: number; partitions: Record<string, number> };
+type Sample = { atMs: number; total: number; partitions: Record<string, number>; behindMs: number | null };
 type GroupDetails = {
   group: GroupRow;
   partitions: Paged<LagRow>;
@@ -180,7 +180,7 @@ const Summary = ({ group: { standing, type }, coordinator, protocolType, assigno
         {timeBehind(standing)}
       </Stat>
       {standing && (
-        <Stat label="Trend" tone={toneOf(standing)} note={standing.forecast}>
+        <Stat label="Trend" tone={toneOf(standing)} note={noteOf(standing)}>
           {capital(standing.label)}
         </Stat>
       )}
@@ -225,6 +225,14 @@ const Rebalances = ({ rebalances }: GroupDetails) => (
 
 const inFlight: Column<LagRow> = ["In flight", (row) => count(row.inFlight), "number"];
 
+function behindOf({ committed, end, lag, uncommitted, behindMs }: LagRow) {
+  if (committed !== null && end !== null && committed > end) {
+    return "beyond the end";
+  }
+  // Records with timestamps in the future are unread and have no age.
+  return (lag ?? uncommitted) === 0 ? "caught up" : duration(behindMs);
+}
+
 function Lag({ group, partitions, history, queue }: GroupDetails) {
   const furthest = Object.keys(history.at(-1)?.partitions ?? {})
     .slice(0, 6)
@@ -239,10 +247,17 @@ function Lag({ group, partitions, history, queue }: GroupDetails) {
       {queue && <QueueFigures {...queue} />}
       {history.length > 0 && (
         <div class="columns">
+          <Chart
+            title="Time behind"
+            samples={history}
+            format={duration}
+            incrs={steps.milliseconds}
+            series={{ "Oldest unread record": (at) => at.behindMs }}
+          />
           <Chart title="Total lag" samples={history} format={compact} series={{ Records: (at) => at.total }} />
           <Chart
             title="Partitions furthest behind"
-            samples={history.filter((at) => Object.keys(at.partitions).length > 0)}
+            samples={history}
             format={compact}
             series={Object.fromEntries(furthest.map((name) => [name, (at: Sample) => at.partitions[name] ?? null]))}
           />
@@ -270,11 +285,12 @@ function Lag({ group, partitions, history, queue }: GroupDetails) {
               (row) => (
                 <>
                   <b>{count(row.lag)}</b> <Bar share={(row.lag ?? 0) / lagMax} />
+                  {!!row.uncommitted && <small>{count(row.uncommitted)} without a commit</small>}
                 </>
               ),
               "number",
             ],
-            ["Time behind", (row) => (row.behindMs === 0 ? "caught up" : duration(row.behindMs)), "number"],
+            ["Time behind", behindOf, "number"],
           ]}
         />
       </section>

@@ -1,6 +1,6 @@
 import { get, lastHour, send, usePolled } from "../api";
 import { compact, count, duration } from "../format";
-import { Chart } from "../parts/chart";
+import { Chart, steps } from "../parts/chart";
 import { Action } from "../parts/forms";
 import { Badge, Heading, Loaded, Missing, Stat, type Tone } from "../parts/layout";
 import { type Column, List } from "../parts/tables";
@@ -114,7 +114,13 @@ export function Mirror({ id }: { id: string }) {
             {status.state !== "Switched" && (
               <div class="columns">
                 <Chart title="Lag" samples={history} format={compact} series={{ Records: (at) => at.lagRecords }} />
-                <Chart title="Time behind" samples={history} format={duration} series={{ Time: (at) => at.lagMs }} />
+                <Chart
+                  title="Time behind"
+                  samples={history}
+                  format={duration}
+                  incrs={steps.milliseconds}
+                  series={{ Time: (at) => at.lagMs }}
+                />
               </div>
             )}
             <List path={`${path}/topics`} label="topics" columns={columns("Topic", "topics")} empty="No topics." />

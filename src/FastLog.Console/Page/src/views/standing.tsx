@@ -5,7 +5,10 @@ export type Standing = {
   behindMs: number | null;
   expired: number;
   hasMembers: boolean;
+  uncommitted: number;
+  beyondEnd: { topic: string; partition: number } | null;
   label: string;
+  detail: string | null;
   forecast: string | null;
   outlook: { trend: string; keepsRebalancing: boolean };
 };
@@ -20,8 +23,10 @@ const tones: Record<string, Tone> = {
   Stalled: "bad",
 };
 
-export const toneOf = ({ outlook: { trend }, hasMembers }: Standing) =>
-  trend === "Stalled" && !hasMembers ? "warn" : tones[trend];
+export const toneOf = ({ outlook: { trend }, hasMembers, beyondEnd }: Standing) =>
+  (trend === "Stalled" && !hasMembers) || (trend === "Unknown" && beyondEnd) ? "warn" : tones[trend];
+
+export const noteOf = ({ detail, forecast }: Standing) => [detail, forecast].filter(Boolean).join(", ");
 
 export const timeBehind = (standing: Standing | null) =>
   standing?.behindMs === 0 ? "0 s" : duration(standing?.behindMs);
@@ -31,6 +36,6 @@ export const Trend = ({ standing }: { standing: Standing | null }) =>
     <>
       <Badge tone={toneOf(standing)}>{capital(standing.label)}</Badge>
       {standing.outlook.keepsRebalancing && <Badge tone="warn">Keeps rebalancing</Badge>}
-      <small>{standing.forecast}</small>
+      <small>{noteOf(standing)}</small>
     </>
   );

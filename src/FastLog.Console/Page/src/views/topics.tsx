@@ -218,7 +218,7 @@ export function Topic({ id }: { id: string }) {
         )}
         {topic && !topic.internal && !topic.mirror && (
           <>
-            <Action label="Empty" title={`Empty ${id}`} confirm={id} run={empty}>
+            <Action label="Delete all records" title={`Delete all records of ${id}`} confirm={id} run={empty}>
               <p>
                 All its records are deleted. The topic, its configuration and its groups' offsets stay. This cannot be
                 undone.

@@ -1,6 +1,6 @@
 import { get, lastHour, usePolled } from "../api";
 import { bytes, compact, duration } from "../format";
-import { Chart } from "../parts/chart";
+import { Chart, steps } from "../parts/chart";
 import { Loaded } from "../parts/layout";
 
 type Sample = Record<"atMs" | `${"receivedBytes" | "sentBytes" | "produces" | "commits"}PerSecond`, number> &
@@ -22,7 +22,7 @@ export function Traffic({ path, empty }: { path: string; empty: string }) {
               title="Traffic per second"
               samples={samples}
               format={bytes}
-              binary
+              incrs={steps.bytes}
               series={{ In: (at) => at.receivedBytesPerSecond, Out: (at) => at.sentBytesPerSecond }}
             />
             <Chart
