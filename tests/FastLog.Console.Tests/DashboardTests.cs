@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using FastLog.Hosting;
 using FastLog.WebConsole.Collecting;
@@ -38,6 +39,23 @@ public sealed class DashboardTests
     [Fact]
     public void Every_metric_of_the_dashboard_is_read_from_the_chosen_cluster() => Assert.All(
         Queries(), query => Assert.DoesNotMatch(@"\b(fastlog|process|dotnet)_\w+\b(?!\{job=""\$job"")", query));
+
+    // Over a range of time, a panel would go on showing the last count that passed its guard.
+    [Theory]
+    [InlineData("Under-replicated partitions")]
+    [InlineData("Offline partitions")]
+    public void A_count_that_rests_on_old_metadata_is_unknown(string title)
+    {
+        var dashboard = JsonNode.Parse(File.ReadAllText(Checkout.PathOf("tools/grafana/fastlog.json")))!;
+        var panel = dashboard["panels"]!.AsArray().Single(one => (string?)one!["title"] == title)!;
+
+        Assert.Equal("Unknown", (string?)panel["fieldConfig"]!["defaults"]!["noValue"]);
+        Assert.All(panel["targets"]!.AsArray(), target =>
+        {
+            Assert.True((bool?)target!["instant"]);
+            Assert.Matches(" unless fastlog_controller_silence_seconds", (string?)target["expr"]);
+        });
+    }
 
     [Fact]
     public void A_name_that_nobody_tells_is_found_in_a_query() =>
