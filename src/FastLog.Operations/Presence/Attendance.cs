@@ -20,6 +20,11 @@ internal sealed record Attendance(IReadOnlyList<BrokerAnswer> Answers)
     /// <summary>Why it has not said.</summary>
     public KafkaException? QuorumFailure { get; init; }
 
+    /// <summary>How often the controller has not answered through an address before. Of brokers that do not say whom
+    /// they hear, nothing else shows which one is cut off.</summary>
+    public IReadOnlyDictionary<BrokerEndpoint, int> QuorumTimeouts { get; init; } =
+        new Dictionary<BrokerEndpoint, int>();
+
     /// <summary>The broker whose metadata is likeliest to be current.</summary>
     public BrokerAnswer Informant => Answers.OrderBy(answer => answer.Contact switch
     {
@@ -27,7 +32,7 @@ internal sealed record Attendance(IReadOnlyList<BrokerAnswer> Answers)
         { IsInTouch: true } contact => (1, contact.ControllerSilenceMs),
         null => (2, 0L),
         var contact => (3, contact.ControllerSilenceMs),
-    }).First();
+    }).ThenBy(answer => QuorumTimeouts.GetValueOrDefault(answer.Endpoint)).First();
 
     public IReadOnlyList<BrokerDescription> Brokers => Informant.Brokers;
 
@@ -62,12 +67,23 @@ internal sealed record Attendance(IReadOnlyList<BrokerAnswer> Answers)
 
     public IEnumerable<BrokerContact> Contacts => Answers.Select(answer => answer.Contact).OfType<BrokerContact>();
 
+    private IEnumerable<(int, BrokerStatus)> Statuses => Brokers.Select(broker => (broker.NodeId, StatusOf(broker)));
+
     private bool HasAllContacts => Answers.All(answer => answer.Contact is not null);
 
     private bool HasFreshContact =>
         Contacts.Any(one => one is { ControllerId: >= 0, ControllerSilenceMs: <= BrokerContact.SilenceMsUsual });
 
     public bool HasAnswered(int id) => Answers.Any(answer => answer.NodeId == id);
+
+    /// <summary>Whether any broker says that it gets the heartbeats of a node.</summary>
+    public bool IsHeard(int id) => Contacts.Any(contact => contact.HeardIds.Contains(id));
+
+    /// <summary>Whether another roll call has found the nodes as this one.</summary>
+    public bool Agrees(Attendance other) =>
+        other.IsStale == IsStale
+        && other.MissingVoters.SequenceEqual(MissingVoters)
+        && other.Statuses.SequenceEqual(Statuses);
 
     public BrokerStatus StatusOf(BrokerDescription broker)
     {
@@ -80,8 +96,8 @@ internal sealed record Attendance(IReadOnlyList<BrokerAnswer> Answers)
         return isCutOff ? BrokerStatus.CutOff
             : broker.IsFenced ? BrokerStatus.Down
             : answer is not null ? BrokerStatus.Running
-            : IsHeard(broker.NodeId) ? BrokerStatus.Unreached
-            : BrokerStatus.Silent;
+            : !IsHeard(broker.NodeId) && (IsMissed(broker.NodeId) || IsStale) ? BrokerStatus.Silent
+            : BrokerStatus.Unreached;
     }
 
     public IReadOnlyList<int> BrokersThatAre(BrokerStatus status) =>
@@ -89,10 +105,9 @@ internal sealed record Attendance(IReadOnlyList<BrokerAnswer> Answers)
 
     private bool BlocksMajority(int count) => count > 0 && 2 * (VoterIds.Count - count) <= VoterIds.Count;
 
-    private bool IsHeard(int id) => Contacts.Any(contact => contact.HeardIds.Contains(id));
+    private bool IsMissed(int id) => Contacts.Any(contact => contact.MissedIds.Contains(id));
 
-    private bool IsMissing(int id) =>
-        !HasAnswered(id) && !IsHeard(id) && !HasFetched(id) && Contacts.Any(contact => contact.MissedIds.Contains(id));
+    private bool IsMissing(int id) => !HasAnswered(id) && !IsHeard(id) && !HasFetched(id) && IsMissed(id);
 
     // The leader's own time is its present, whatever the clock says here.
     private bool HasFetched(int id) => Quorum is { } quorum && quorum.Voters.Any(voter => voter.NodeId == id

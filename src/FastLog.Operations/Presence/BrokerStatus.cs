@@ -13,9 +13,9 @@ internal enum BrokerStatus
     CutOff,
 
     /// <summary>The metadata says that it serves, but it does not answer, and no other broker is known to hear it.
-    /// </summary>
+    /// Either one says that it misses it, or no controller is there to mark it as down.</summary>
     Silent,
 
-    /// <summary>It does not answer the caller, although other brokers hear it.</summary>
+    /// <summary>It does not answer the caller, although other brokers hear it, or none says otherwise.</summary>
     Unreached,
 }

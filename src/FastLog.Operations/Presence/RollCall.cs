@@ -5,11 +5,12 @@ namespace FastLog.Operations.Presence;
 
 /// <summary>
 /// Asks all brokers at once whom they hear, and then the active controller, until the <see cref="Attendance"/> is
-/// clear. A node that others hear gets all the time there is, because it is only slow. Any other is given up soon.
+/// clear. A node that may be only slow gets all the time there is. One that others miss too is given up soon, and so is
+/// any node once no controller is active, because that must be told in time.
 /// </summary>
 internal sealed class RollCall
 {
-    /// <summary>The wait for a node that nobody vouches for. Its peers miss a dead node within this time.</summary>
+    /// <summary>The wait for any node. Its peers miss a dead node within this time.</summary>
     public static readonly TimeSpan BriefWait = TimeSpan.FromSeconds(2);
 
     /// <summary>A controller that no broker reaches is asked for again only this soon, as one may just be elected.
@@ -24,6 +25,7 @@ internal sealed class RollCall
     private readonly Lock _lock = new();
     private readonly Dictionary<BrokerEndpoint, BrokerAnswer> _answers = [];
     private readonly Dictionary<BrokerEndpoint, KafkaException> _failures = [];
+    private readonly Dictionary<BrokerEndpoint, int> _quorumTimeouts = [];
 
     private RollCall(AdminClient admin, TimeProvider time) => (_admin, _time) = (admin, time);
 
@@ -51,6 +53,26 @@ internal sealed class RollCall
         }
     }
 
+    private static bool IsInDoubt(Attendance found, List<BrokerDescription> pending) =>
+        pending.Exists(broker => found.StatusOf(broker) is BrokerStatus.Silent or BrokerStatus.Unreached)
+        || (found.DoubtsMajority && !found.HasLostMajority);
+
+    /// <summary>How long the whole roll call may take, given what the controller has said or failed to say.</summary>
+    private static TimeSpan TimeFor(Attendance found, List<BrokerDescription> pending, TimeSpan patience)
+    {
+        if (!found.IsStale && pending.Exists(broker => found.StatusOf(broker) == BrokerStatus.Unreached))
+        {
+            return patience;
+        }
+
+        return !MayPass(found.QuorumFailure) ? TimeSpan.Zero : found.IsInTouch ? patience : Min(patience, ElectionWait);
+    }
+
+    private static bool MayPass(KafkaException? failure) =>
+        failure?.ErrorCode is ErrorCode.RequestTimedOut or ErrorCode.NetworkException;
+
+    private static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
+
     private async Task<Attendance> RunAsync(TimeSpan patience, CancellationToken cancellationToken)
     {
         Call(_admin.Bootstrap, cancellationToken);
@@ -66,12 +88,13 @@ internal sealed class RollCall
             await Task.WhenAny(Task.WhenAll(_calls.Values), pause).ConfigureAwait(false);
             found = await AwaitAnswerAsync().ConfigureAwait(false);
             var waited = _time.GetElapsedTime(startedAt);
-            if (waited >= patience || !IsWorthWaiting(found, waited))
+            var pending = found.Brokers.Where(one => _calls.GetValueOrDefault(one.Endpoint)?.IsCompleted != true)
+                .ToList();
+            if (waited >= Min(patience, BriefWait) || !IsInDoubt(found, pending))
             {
                 _admin.Prefer(found.Informant.Endpoint);
                 found = await WithQuorumAsync(found, cancellationToken).ConfigureAwait(false);
-                if (found.QuorumFailure?.ErrorCode is not (ErrorCode.RequestTimedOut or ErrorCode.NetworkException)
-                    || _time.GetElapsedTime(startedAt) >= (found.IsInTouch ? patience : Min(patience, ElectionWait)))
+                if (_time.GetElapsedTime(startedAt) >= TimeFor(found, pending, patience))
                 {
                     return found;
                 }
@@ -79,18 +102,6 @@ internal sealed class RollCall
 
             await pause.ConfigureAwait(false);
         }
-
-        static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
-    }
-
-    private bool IsWorthWaiting(Attendance found, TimeSpan waited)
-    {
-        var pending = found.Brokers
-            .Where(broker => _calls.GetValueOrDefault(broker.Endpoint)?.IsCompleted != true)
-            .Select(found.StatusOf)
-            .ToList();
-        var isInDoubt = pending.Contains(BrokerStatus.Silent) || (found.DoubtsMajority && !found.HasLostMajority);
-        return pending.Contains(BrokerStatus.Unreached) || (isInDoubt && waited < BriefWait);
     }
 
     private async Task<Attendance> WithQuorumAsync(Attendance found, CancellationToken cancellationToken)
@@ -100,13 +111,19 @@ internal sealed class RollCall
             return found;
         }
 
+        var endpoint = found.Informant.Endpoint;
         try
         {
-            var asked = _admin.DescribeQuorumWithinAsync(found.Informant.Endpoint, BriefWait, cancellationToken);
+            var asked = _admin.DescribeQuorumWithinAsync(endpoint, BriefWait, cancellationToken);
             return found with { Quorum = await asked.ConfigureAwait(false) };
         }
         catch (KafkaException e)
         {
+            if (MayPass(e))
+            {
+                _quorumTimeouts[endpoint] = _quorumTimeouts.GetValueOrDefault(endpoint) + 1;
+            }
+
             return found with { QuorumFailure = e };
         }
     }
@@ -164,7 +181,11 @@ internal sealed class RollCall
                 if (_answers.Count > 0)
                 {
                     var answers = _calls.Keys.Where(_answers.ContainsKey).Select(endpoint => _answers[endpoint]);
-                    return new([.. answers]) { Failures = _failures.ToDictionary() };
+                    return new([.. answers])
+                    {
+                        Failures = _failures.ToDictionary(),
+                        QuorumTimeouts = _quorumTimeouts.ToDictionary(),
+                    };
                 }
 
                 if (pending.Count == 0)

@@ -108,6 +108,20 @@ public sealed class RollCallTests
         s.Expect(!found.IsStale && found.BrokersThatAre(BrokerStatus.Unreached) is [2, 3], Describe(found));
     });
 
+    [Fact]
+    public void A_broker_that_only_the_client_misses_does_not_delay_a_lost_majority() =>
+        Scenario.Run(PlanOf(false), s =>
+        {
+            Start(s);
+            s.Separate(OperatorId, from: [3]);
+            Strike(s, Fault.Kill, [.. s.Cluster.Plan.ControllerIds().Skip(1)]);
+            s.Wait(LongAfterMs);
+
+            var found = Take(s, [1]);
+
+            s.Expect(found.HasLostMajority && found.BrokersThatAre(BrokerStatus.Unreached) is [3], Describe(found));
+        });
+
     private static BrokerPlan PlanOf(bool isCombined) =>
         Plans.Brokers(3) with { ControllersCount = 3, IsCombined = isCombined, HasDefaultTimeouts = true };
 

@@ -87,21 +87,30 @@ internal static class PresenceChecks
             var check = HealthCheck.Warning(BrokersName, reason, AdviceFor([.. down.Concat(silent).Order()], cutOff));
             yield return causes.Add(check, absent);
         }
-        else if (unreached.Count == 0)
+        else
         {
-            yield return HealthCheck.Ok(BrokersName, running);
+            yield return HealthCheck.Ok(BrokersName, unreached.Count == 0 ? running : $"by the metadata, {running}");
         }
 
         if (unreached.Count > 0)
         {
-            var endpoint = attendance.Brokers.First(broker => broker.NodeId == unreached[0]).Endpoint;
-            var why = attendance.Failures.GetValueOrDefault(endpoint)?.Message ?? $"no answer from {endpoint}";
-            yield return HealthCheck.Failed(
-                BrokersName,
-                $"{SilenceOf(unreached)[0]} this client, but other brokers get heartbeats from there: {why}",
-                "Check advertised.listeners there, and the network from this machine. Until then those disks and "
-                    + "replicas cannot be checked.");
+            yield return Unreached(attendance, unreached);
         }
+    }
+
+    // It has a name of its own, because consequences find their cause by name.
+    private static HealthCheck Unreached(Attendance attendance, IReadOnlyList<int> ids)
+    {
+        var endpoint = attendance.Brokers.First(broker => broker.NodeId == ids[0]).Endpoint;
+        var why = attendance.Failures.GetValueOrDefault(endpoint)?.Message ?? $"no answer from {endpoint}";
+        var (heard, process) = ids.All(attendance.IsHeard)
+            ? (", but other brokers get heartbeats from there", "")
+            : ("", "the process and ");
+        return HealthCheck.Failed(
+            "unreached-brokers",
+            $"{SilenceOf(ids)[0]} this client{heard}: {why}",
+            $"Check {process}advertised.listeners there, and the network from this machine. Until then those disks "
+                + "and replicas cannot be checked.");
     }
 
     private static string AdviceFor(IReadOnlyList<int> gone, IReadOnlyList<int> cutOff)

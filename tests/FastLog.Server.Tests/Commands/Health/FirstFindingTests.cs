@@ -30,7 +30,17 @@ public sealed class FirstFindingTests
         ["a broker is down, and another lags"] = new(
             Down, o => o with { Gone = [3], Fenced = [3], Lagging = [2] }, "failed under-min-isr 3 of 3 partitions"),
         ["only the client misses a broker"] = new(
-            Down, o => o with { Unreached = [2] }, "failed brokers node 2 does not answer this client, but other"),
+            Down,
+            o => o with { Unreached = [2] },
+            "failed unreached-brokers node 2 does not answer this client, but other .*: host2 is not known"),
+        ["the client misses a broker of 0.7.0"] = new(
+            Down,
+            o => o with { Unreached = [2], IsOld = true },
+            "(?!.*(drain|heartbeats))failed unreached-brokers node 2 does not answer this client: host2 is not known"),
+        ["a broker is down, and the client misses another"] = new(
+            Down,
+            o => o with { Gone = [3], Fenced = [3], Unreached = [2] },
+            "failed unreached-brokers node 2 .* cannot be checked. warning brokers node 3 is .* under-replicated - "),
         ["one controller is down"] = new(
             Down,
             o => o with { Gone = [o.VoterIds[2]], Fenced = [o.VoterIds[2]] },
@@ -52,7 +62,9 @@ public sealed class FirstFindingTests
             Backlog,
             o => o with { First = Throttled(Ailing(o, "replica-backlog", nodeId: 2).First) },
             "warning replica-backlog .* warning throttle on broker 1, leader.replication.throttled.rate holds "),
-        ["a marker cannot be written"] = new(
+
+        // Health does not look at transactions. It can only name the partitions that would refuse a marker.
+        ["too few replicas are in sync to take any write, a marker included"] = new(
             "A transaction stays open", o => o with { Lagging = [2, 3] }, "failed under-min-isr 3 of 3 partitions"),
         ["two voters are killed"] = new(
             NoController,

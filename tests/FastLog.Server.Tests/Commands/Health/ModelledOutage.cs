@@ -39,6 +39,9 @@ internal sealed record ModelledOutage(int[] VoterIds)
     /// <summary>Whether the brokers are of 0.7.0, and so do not say whom they hear.</summary>
     public bool IsOld { get; init; }
 
+    /// <summary>Whether the user lacks Describe on the cluster, and so learns of no voters and no heartbeats.</summary>
+    public bool IsRefused { get; init; }
+
     /// <summary>A partition of a second topic "u".</summary>
     public PartitionState? Other { get; init; }
 
@@ -56,8 +59,12 @@ internal sealed record ModelledOutage(int[] VoterIds)
         var isLed = LeaderId >= 0 && Answering.Any(Connected.Contains);
         var attendance = new Attendance([.. Answering.Select(AnswerOf)])
         {
-            Quorum = isLed ? new(LeaderId, 1, 10, [.. VoterIds.Select(ReplicaOf)], []) : null,
-            QuorumFailure = isLed ? null : new KafkaException(ErrorCode.RequestTimedOut),
+            Failures = Unreached.ToDictionary(
+                EndpointOf, id => new KafkaException(ErrorCode.NetworkException, $"host{id} is not known")),
+            Quorum = isLed && !IsRefused ? new(LeaderId, 1, 10, [.. VoterIds.Select(ReplicaOf)], []) : null,
+            QuorumFailure = IsRefused ? new KafkaException(ErrorCode.ClusterAuthorizationFailed)
+                : isLed ? null
+                : new KafkaException(ErrorCode.RequestTimedOut),
         };
         Dictionary<string, IReadOnlyList<PartitionState>> topics = new() { ["t"] = [.. BrokerIds.Select(StateOf)] };
         if (Other is not null)
@@ -91,9 +98,9 @@ internal sealed record ModelledOutage(int[] VoterIds)
         return new(id, isInTouch ? LeaderId : VoterIds[^1], isInTouch ? 100 : OutageMs)
         {
             MayBeReplaced = !isInTouch && (IsSilent || Isolated.Contains(id)),
-            VoterIds = VoterIds,
-            HeardIds = heard,
-            MissedIds = [.. BrokerIds.Union(VoterIds).Except([id]).Except(heard)],
+            VoterIds = IsRefused ? [] : VoterIds,
+            HeardIds = IsRefused ? [] : heard,
+            MissedIds = IsRefused ? [] : [.. BrokerIds.Union(VoterIds).Except([id]).Except(heard)],
         };
     }
 
