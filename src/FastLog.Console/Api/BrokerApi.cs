@@ -9,7 +9,7 @@ namespace FastLog.WebConsole.Api;
 
 /// <summary>A broker, alive or not. 'controller' is null unless it is a voter too. 'heardAtMs' is when the active
 /// controller last heard from it. Of a fenced broker the disks are as another one last copied them.
-/// 'stale' and 'unanswered' are as for the cluster.</summary>
+/// 'stale', 'unanswered' and 'unconfirmed' are as for the cluster.</summary>
 internal sealed record BrokerState(
     BrokerRow Broker,
     ControllerRow? Controller,
@@ -18,7 +18,8 @@ internal sealed record BrokerState(
     int Offline,
     IReadOnlyList<DiskRow> Disks,
     bool Stale,
-    int Unanswered);
+    int Unanswered,
+    int Unconfirmed);
 
 /// <summary>A partition of which a broker has a replica. Its leader is -1 while it is offline.</summary>
 internal sealed record ReplicaRow(
@@ -51,7 +52,8 @@ internal static class BrokerApi
     {
         var view = await session.ClusterAsync();
         var broker = Find(view, id);
-        var held = ReplicasOf(view, id).ToList();
+        var doubt = Doubt.Of(view.Attendance);
+        var held = view.Metadata.SelectMany(topic => topic.Partitions).Where(one => one.Replicas.Contains(id)).ToList();
         var disks = view.Disks.Where(disk => disk.Broker == id).ToList();
         var copy = disks.Count > 0 ? null : await ReadHistoryAsync(session, view, id, 0, cancellationToken);
         var copiedAtMs = copy?.Traffic is [.., var last] ? last.AtMs : (long?)null;
@@ -59,14 +61,15 @@ internal static class BrokerApi
             broker,
             view.Controllers.FirstOrDefault(controller => controller.Id == id),
             view.HeardAtMs.TryGetValue(id, out var heardAtMs) ? heardAtMs : copiedAtMs,
-            held.Count(row => row.Isr.Count < row.Replicas.Count),
-            held.Count(row => row.Leader < 0),
+            held.Count(partition => partition.Isr.Count < partition.Replicas.Count),
+            held.Count(partition => partition.LeaderId < 0),
             copy is null
                 ? disks
                 : [.. copy.Disks.Select(disk =>
                     new DiskRow(id, disk.Path, disk.TotalBytes >= 0, disk.LogBytes, disk.TotalBytes, disk.FreeBytes))],
-            view.Attendance.IsStale,
-            view.CountUnanswered(partition => partition.Replicas.Contains(id)));
+            doubt.IsStale,
+            held.Count(doubt.IsUnanswered),
+            held.Count(doubt.IsUnconfirmed));
     }
 
     /// <summary>Gives a broker's traffic and latencies of the last hour; of a dead one up to its end.</summary>

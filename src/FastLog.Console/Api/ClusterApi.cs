@@ -12,7 +12,8 @@ namespace FastLog.WebConsole.Api;
 
 /// <summary>The cluster. The counts are of the topics that the user may describe. 'stale' means that no
 /// controller is active, so that they may be out of date. 'unanswered' counts the partitions whose leader is silent,
-/// and which are not among the offline ones yet.</summary>
+/// and which are not among the offline ones yet. 'unconfirmed' counts those with a silent in-sync replica, which are
+/// not among the under-replicated ones yet.</summary>
 internal sealed record ClusterState(
     string? Id,
     int Topics,
@@ -23,7 +24,8 @@ internal sealed record ClusterState(
     IReadOnlyList<ControllerRow> Controllers,
     IReadOnlyList<DiskRow> Disks,
     bool Stale,
-    int Unanswered);
+    int Unanswered,
+    int Unconfirmed);
 
 /// <summary>Whether the metadata may be out of date because no controller is active, and why none is.</summary>
 internal sealed record Freshness(bool Stale, string? Cause);
@@ -61,7 +63,8 @@ internal static class ClusterApi
             view.Controllers,
             view.Disks,
             view.Attendance.IsStale,
-            view.CountUnanswered(_ => true));
+            view.Topics.Sum(topic => topic.Unanswered),
+            view.Topics.Sum(topic => topic.Unconfirmed));
     }
 
     /// <summary>Says whether a controller keeps the metadata up to date. It reads no topics.</summary>

@@ -30,8 +30,9 @@ internal sealed record PartitionRow(
     long? SizeBytes,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] ReplicaTiers? Tiers);
 
-/// <summary>A topic with a page of its partitions.</summary>
-internal sealed record TopicState(TopicRow Topic, Paged<PartitionRow> Partitions);
+/// <summary>A topic with a page of its partitions. 'silent' names the brokers that are gone, although leaders and
+/// in-sync replicas do not show it yet.</summary>
+internal sealed record TopicState(TopicRow Topic, Paged<PartitionRow> Partitions, IReadOnlyList<int> Silent);
 
 /// <summary>A group that reads a topic, and its lag in that topic; null when it is not known.</summary>
 internal sealed record ConsumerRow(string Id, string Type, string State, long? Lag);
@@ -61,8 +62,8 @@ internal static class TopicApi
         {
             "user" => topic => !topic.Internal,
             "all" => _ => true,
-            "under-replicated" => topic => topic.UnderReplicated > 0,
-            "offline" => topic => topic.Offline > 0,
+            "under-replicated" => topic => topic.UnderReplicated + topic.Unconfirmed > 0,
+            "offline" => topic => topic.Offline + topic.Unanswered > 0,
             _ => throw new FormatException("'show' must be user, all, under-replicated or offline."),
         };
         var view = await session.ClusterAsync();
@@ -92,15 +93,17 @@ internal static class TopicApi
         var admin = session.Admin;
         var metadata = await admin.DescribeTopicAsync(topic, cancellationToken);
         var page = query.Cut(metadata.Partitions, partition => $"{partition.Index}");
-        var survey = new OffsetSurvey(admin, page.Items.Select(KeyOf));
+        var doubt = Doubt.Of(await session.AttendanceAsync());
+        var survey = new OffsetSurvey(admin, page.Items.Where(one => !doubt.IsUnanswered(one)).Select(KeyOf));
         var starts = await Optional.OffsetsAsync(survey, StartPosition.Earliest, cancellationToken);
         var ends = await Optional.OffsetsAsync(survey, StartPosition.Latest, cancellationToken);
-        var leaders = metadata.Partitions.Select(partition => partition.LeaderId).Where(id => id >= 0).Distinct();
+        var leaders = metadata.Partitions.Select(partition => partition.LeaderId).Where(id => id >= 0)
+            .Except(doubt.SilentIds);
         var sizes = new ReplicaSizes(
             await ClusterView.ReadDirectoriesAsync(admin, leaders, [topic], cancellationToken));
         var mirror = (await session.CopiesAsync()).GetValueOrDefault(topic);
-        var row = ClusterView.RowOf(metadata, sizes) with { Mirror = mirror };
-        return new(row, page.With(page.Items.Select(partition => new PartitionRow(
+        var row = ClusterView.RowOf(metadata, sizes, doubt) with { Mirror = mirror };
+        var partitions = page.With(page.Items.Select(partition => new PartitionRow(
             partition.Index,
             partition.LeaderId,
             partition.Replicas,
@@ -108,7 +111,8 @@ internal static class TopicApi
             starts.GetValueOrDefault(KeyOf(partition)),
             ends.GetValueOrDefault(KeyOf(partition)),
             ClusterView.SizeOf(topic, partition, sizes),
-            sizes.TiersOf(KeyOf(partition), partition)))));
+            sizes.TiersOf(KeyOf(partition), partition))));
+        return new(row, partitions, doubt.SilentIds);
 
         TopicAndPartition KeyOf(PartitionMetadata partition) => new(topic, partition.Index);
     }

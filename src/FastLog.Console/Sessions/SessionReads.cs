@@ -24,6 +24,7 @@ internal sealed class SessionReads(ConsumerOptions options, SchemaRegistryClient
     private readonly AdminClient _surveying = new(options);
     private readonly CancellationTokenSource _ended = new();
     private TopicActivity? _lastActivity;
+    private Attendance? _lastAttendance;
 
     public AdminClient Admin { get; } = new(options);
 
@@ -33,7 +34,8 @@ internal sealed class SessionReads(ConsumerOptions options, SchemaRegistryClient
 
     public MirrorHistory MirrorLags { get; } = new();
 
-    /// <summary>The checks read every partition, so a large cluster keeps them for longer.</summary>
+    /// <summary>The checks read every partition, so a large cluster keeps them for longer, but not beyond a roll
+    /// call that finds a change.</summary>
     public Cached<(IReadOnlyList<HealthRow> Checks, int PartitionsCount)> Health { get; } =
         new(health => health.PartitionsCount);
 
@@ -46,21 +48,28 @@ internal sealed class SessionReads(ConsumerOptions options, SchemaRegistryClient
     {
         var attendance = await AttendanceAsync();
         var view = await ReadAsync();
-        if (view.Agrees(attendance))
+        if (view.Attendance.Agrees(attendance))
         {
             return view;
         }
 
         _cluster.Expire();
-        Health.Expire();
         return await ReadAsync();
 
         Task<ClusterView> ReadAsync() => _cluster.GetAsync(() => ClusterView.ReadAsync(_listing, attendance, Ended));
     }
 
     /// <summary>Which nodes answer. Every view of the cluster waits for this, so slow nodes get little time.</summary>
-    public Task<Attendance> AttendanceAsync() =>
-        _attendance.GetAsync(() => RollCall.TakeAsync(_listing, RollCall.BriefWait, TimeProvider.System, Ended));
+    public Task<Attendance> AttendanceAsync() => _attendance.GetAsync(async () =>
+    {
+        var attendance = await RollCall.TakeAsync(_listing, RollCall.BriefWait, TimeProvider.System, Ended);
+        if (_lastAttendance?.Agrees(attendance) == false)
+        {
+            Health.Expire();
+        }
+
+        return _lastAttendance = attendance;
+    });
 
     public Task<IReadOnlyList<GroupListing>> GroupsAsync() =>
         _groups.GetAsync(() => Admin.ListGroupsAsync(cancellationToken: Ended));

@@ -8,7 +8,8 @@ using FastLog.Operations.Presence;
 namespace FastLog.WebConsole.Views;
 
 /// <summary>A topic in the list. Its size counts one replica of each partition. Its records are counted by their
-/// offsets, so compaction and transactions make them look more. What is not known is null.</summary>
+/// offsets, so compaction and transactions make them look more. What is not known is null. 'stale', 'unanswered'
+/// and 'unconfirmed' are as for the cluster.</summary>
 internal sealed record TopicRow(
     string Name,
     bool Internal,
@@ -20,6 +21,12 @@ internal sealed record TopicRow(
     long? Records = null,
     double? RecordsPerSecond = null)
 {
+    public bool Stale { get; init; }
+
+    public int Unanswered { get; init; }
+
+    public int Unconfirmed { get; init; }
+
     /// <summary>What it has in the object store. Only a tiered topic has this.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? RemoteBytes { get; init; }
@@ -71,21 +78,6 @@ internal sealed record ClusterView(
     /// <summary>The brokers that can be asked.</summary>
     public IEnumerable<int> Running => RunningIn(Attendance);
 
-    /// <summary>Counts the partitions whose leader is silent, which the metadata does not show as offline.</summary>
-    public int CountUnanswered(Func<PartitionMetadata, bool> isCounted)
-    {
-        var silent = Attendance.BrokersThatAre(BrokerStatus.Silent);
-        return silent.Count == 0 ? 0 : Metadata.Sum(topic =>
-            topic.Partitions.Count(partition => silent.Contains(partition.LeaderId) && isCounted(partition)));
-    }
-
-    /// <summary>Whether a later roll call has found the nodes as this view shows them.</summary>
-    public bool Agrees(Attendance later) =>
-        later.IsStale == Attendance.IsStale
-        && later.MissingVoters.SequenceEqual(Attendance.MissingVoters)
-        && later.Brokers.Select(broker => (broker.NodeId, $"{later.StatusOf(broker)}"))
-            .SequenceEqual(Brokers.Select(broker => (broker.Id, broker.Status)));
-
     /// <param name="admin">The client that has taken the roll.</param>
     /// <param name="attendance">The roll.</param>
     /// <param name="cancellationToken">Gives up.</param>
@@ -98,7 +90,7 @@ internal sealed record ClusterView(
         var directories = await ReadDirectoriesAsync(admin, RunningIn(attendance), null, cancellationToken);
         var sizes = new ReplicaSizes(directories);
         var partitions = topics.SelectMany(topic => topic.Partitions).ToList();
-        var quorum = attendance.Quorum;
+        var (quorum, doubt) = (attendance.Quorum, Doubt.Of(attendance));
         return new(
             cluster.ClusterId,
             [
@@ -115,7 +107,7 @@ internal sealed record ClusterView(
             ],
             [.. ControllersOf(attendance, versions)],
             [.. directories.GroupBy(directory => directory.BrokerId).SelectMany(DisksOf)],
-            [.. topics.Select(topic => RowOf(topic, sizes))],
+            [.. topics.Select(topic => RowOf(topic, sizes, doubt))],
             topics,
             sizes,
             (quorum?.Voters.Concat(quorum.Observers) ?? []).Where(node => node.LastFetchMs >= 0)
@@ -132,7 +124,7 @@ internal sealed record ClusterView(
         return [.. answers.SelectMany(directories => directories)];
     }
 
-    public static TopicRow RowOf(TopicMetadata topic, ReplicaSizes sizes) => new(
+    public static TopicRow RowOf(TopicMetadata topic, ReplicaSizes sizes, Doubt doubt) => new(
         topic.Name,
         topic.IsInternal || InternalTopics.Contains(topic.Name),
         topic.Partitions.Count,
@@ -141,6 +133,9 @@ internal sealed record ClusterView(
         topic.Partitions.Count(partition => partition.LeaderId < 0),
         topic.Partitions.Aggregate((long?)0, (sum, partition) => sum + SizeOf(topic.Name, partition, sizes)))
     {
+        Stale = doubt.IsStale,
+        Unanswered = topic.Partitions.Count(doubt.IsUnanswered),
+        Unconfirmed = topic.Partitions.Count(doubt.IsUnconfirmed),
         RemoteBytes = topic.Partitions
             .Select(partition => sizes.TiersOf(new(topic.Name, partition.Index), partition)?.RemoteBytes)
             .Aggregate((sum, bytes) => sum + bytes),

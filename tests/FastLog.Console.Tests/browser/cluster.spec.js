@@ -56,6 +56,17 @@ test("the overview shows nodes, disks, charts and configuration", async ({ page,
   await user.inspect("capacity");
 });
 
+test("a host without the checks still names full brokers and groups in trouble", async ({ page, user }) => {
+  const answer = (path, json, status = 200) => page.route(`**/api/v1/${path}*`, (one) => one.fulfill({ status, json }));
+  const full = { brokerId: 2, summary: "No core is idle.", nearest: "cores", resources: [{ load: 1 }], advice: [] };
+  await answer("cluster/health", { message: "Only 'fastlog server' has these checks." }, 501);
+  await answer("capacity", { brokers: [full] });
+  await answer("groups/troubled", { total: 1, findings: [{ group: "billing", reason: "Stuck.", advice: "Look." }] });
+  await page.goto(first.url);
+  await user.sees("has these checks");
+  await expect(page.getByRole("article")).toHaveText([/Broker 2 is saturated/, /billing: Stuck/]);
+});
+
 test("a leader is changed, and changed back", async ({ page, user }) => {
   await page.goto(`${first.url}#/topics?id=orders&tab=partitions`);
   await user.act("Change leader", { "New leader": "3" }, user.rows("Partitions").first());
@@ -175,6 +186,8 @@ test("a lost broker leads from the overview to its partitions", async ({ page, u
 });
 
 test("a lost majority comes first, as on the command line, and nothing stale looks well", async ({ page, user }) => {
+  await finish(first.client("topic", "create", "spared", "--replica-assignment", "1"));
+  await eventually(async () => expect((await partitionsOf("spared"))[0].leader).toBe(1));
   nodes[1].child.kill("SIGKILL");
   await nodes[1].child.ended;
   await page.goto(first.url);
@@ -200,8 +213,17 @@ test("a lost majority comes first, as on the command line, and nothing stale loo
     expect(shown[0].reason).toBe(checks[0].reason);
   });
 
+  // The metadata has a leader for each partition of "orders", but one of them is dead.
+  await user.click(/Offline partitions/);
+  await expect(user.rows("topics").filter({ hasText: "archive" })).toHaveText([/At least 2 offline/]);
+  await expect(user.rows("topics").filter({ hasText: "orders" })).toHaveText([/At least \d offline/]);
+  await user.click("orders");
+  await expect(user.rows("Partitions").nth(1)).toContainText(/Broker 2 \(no answer\).*Unknown/);
+  await user.sees(/At least \d offline/);
   await user.click("Topics");
   await user.sees(new RegExp(`may be out of date.*${cause}`));
+  await expect(user.rows("topics").filter({ hasText: "spared" })).toHaveText([/Unknown/]);
+  await expect(user.rows("topics").filter({ hasText: "In sync" })).toHaveCount(0);
   await user.click("Cluster");
   await expect(user.rows("Brokers").first()).toContainText("Running");
   first.child.kill("SIGKILL");

@@ -56,8 +56,13 @@ export const Bar = ({ share, tone }: { share: number; tone?: Tone }) => (
 );
 
 /** Broker ids; those that are not among `isr` are marked. */
-export const Replicas = ({ ids, isr = ids }: { ids: number[]; isr?: number[] }) => (
-  <>{ids.map((id) => (isr.includes(id) ? <Badge>{id}</Badge> : <Badge tone="warn">{id} (out of sync)</Badge>))}</>
+export const Replicas = ({ ids, isr = ids, silent }: { ids: number[]; isr?: number[]; silent?: number[] }) => (
+  <>
+    {ids.map((id) => {
+      const note = !isr.includes(id) ? "out of sync" : silent?.includes(id) && "no answer";
+      return <Badge tone={note ? "warn" : undefined}>{note ? `${id} (${note})` : id}</Badge>;
+    })}
+  </>
 );
 
 /** Shows the tab that the address names. Of the other parameters only `keep` goes along to another tab. */

@@ -53,7 +53,7 @@ const toneOf = (load: number | null): Tone => (load === null || load < 0.7 ? und
 const loadOf = ({ nearest, resources }: BrokerCapacity) =>
   nearest ? Math.max(...resources.map(({ load }) => load ?? 0)) : null;
 
-const isAtLimit = (broker: BrokerCapacity) => toneOf(loadOf(broker)) === "bad";
+export const isAtLimit = (broker: BrokerCapacity) => toneOf(loadOf(broker)) === "bad";
 
 const share = (value: number | null, tone?: Tone) =>
   value === null ? (

@@ -31,7 +31,9 @@ export type BrokerRow = Record<"id" | "leaders" | "replicas", number> &
     version: string | null;
     status: keyof typeof statuses;
   };
-export type Troubles = { underReplicated: number; offline: number; unanswered: number; stale: boolean };
+export type Troubles = Record<"underReplicated" | "offline" | "unanswered" | "unconfirmed", number> & {
+  stale: boolean;
+};
 export type Controller = { id: number; leader: boolean; lag: number | null; offline: boolean; version: string | null };
 export type ClusterState = Troubles & {
   id: string;
@@ -93,11 +95,12 @@ export function Cluster() {
 
 function Figures(cluster: ClusterState) {
   const { brokers, topics, partitions } = cluster;
-  const online = brokers.filter(({ status }) => status === "Running" || status === "Unreached").length;
+  const online = brokers.filter(({ status }) => status === "Running").length;
+  const some = brokers.some(({ status }) => status === "Unreached") ? "At least " : "";
   return (
     <div class="stats">
       <Stat label="Brokers running" tone={online < brokers.length ? "warn" : undefined}>
-        {brokers.some(({ status }) => status === "Unknown") ? "Unknown" : `${online} of ${brokers.length}`}
+        {brokers.some(({ status }) => status === "Unknown") ? "Unknown" : `${some}${online} of ${brokers.length}`}
       </Stat>
       <Stat label="Topics" note="without internal topics" href={link("topics")}>
         {count(topics)}
@@ -110,10 +113,17 @@ function Figures(cluster: ClusterState) {
   );
 }
 
+/** The counts with what silent brokers add to them. They are exact only if the metadata shows all that is known. */
+export const countTroubles = ({ underReplicated, offline, unanswered, unconfirmed, stale }: Troubles) => ({
+  underReplicated: underReplicated + unconfirmed,
+  offline: offline + unanswered,
+  isExact: !stale && unanswered + unconfirmed === 0,
+});
+
 /** A count from metadata that is out of date is a lower bound, and a zero from there says nothing. */
 export function TroubleStats(props: Troubles & { hrefOf: (show: string) => string }) {
-  const { underReplicated, offline, unanswered, stale, hrefOf } = props;
-  const isExact = !stale && unanswered === 0;
+  const { hrefOf } = props;
+  const { underReplicated, offline, isExact } = countTroubles(props);
   const stat = (label: string, value: number, tone: Tone, show: string) => (
     <Stat label={label} note={withInternal} tone={value ? tone : isExact ? undefined : "warn"} href={hrefOf(show)}>
       {isExact ? count(value) : value ? `At least ${count(value)}` : "Unknown"}
@@ -122,7 +132,7 @@ export function TroubleStats(props: Troubles & { hrefOf: (show: string) => strin
   return (
     <>
       {stat("Under-replicated", underReplicated, "warn", "under-replicated")}
-      {stat("Offline partitions", offline + unanswered, "bad", "offline")}
+      {stat("Offline partitions", offline, "bad", "offline")}
     </>
   );
 }

@@ -4,6 +4,7 @@ import { plural, sentence } from "../format";
 import { Badge, Finding, Problem, Prose } from "../parts/layout";
 import { LongTable } from "../parts/tables";
 import { link } from "../route";
+import { type BrokerCapacity, isAtLimit } from "./capacity";
 import type { GroupFinding } from "./standing";
 
 const tones = { Failed: "bad", Warning: "warn", Ok: "good" } as const;
@@ -39,7 +40,28 @@ function Title({ name, reason, subject }: Check) {
   );
 }
 
-/** For users who may see their groups, but not the health of the cluster. */
+/** For a host that does not have the checks, such as an embedded broker. */
+function FullBrokers() {
+  const brokers = useApi<{ brokers: BrokerCapacity[] }>("capacity", {}, 15_000).data?.brokers;
+  return (
+    <>
+      {brokers?.filter(isAtLimit).map(({ brokerId, summary, advice }) => (
+        <Finding
+          tone="warn"
+          label="Capacity"
+          advice={advice.at(0) ?? null}
+          title={
+            <>
+              <a href={link("capacity", { broker: brokerId })}>Broker {brokerId} is saturated.</a> {summary}
+            </>
+          }
+        />
+      ))}
+    </>
+  );
+}
+
+/** For such a host too, and for users who may see their groups, but not the health of the cluster. */
 function OwnGroups() {
   const groups = useApi<{ total: number; findings: GroupFinding[] }>("groups/troubled", {}, 15_000).data;
   return (
@@ -65,7 +87,7 @@ function OwnGroups() {
   );
 }
 
-/** The checks of `fastlog cluster health`. The page adds none, so that both always say the same. */
+/** The checks of `fastlog cluster health`. Where they run, the page adds none, so that both say the same. */
 export function Health() {
   const { data, error } = useApi<Check[]>("cluster/health", {}, 10_000);
   const [showsAll, setShowsAll] = useState(false);
@@ -87,7 +109,9 @@ export function Health() {
         </div>
         {worst && <button onClick={() => setShowsAll(!showsAll)}>{showsAll ? "Only problems" : "All checks"}</button>}
       </header>
-      {error?.status === 403 ? <OwnGroups /> : <Problem error={error} />}
+      {error?.status !== 403 && <Problem error={error} />}
+      {error?.status === 501 && <FullBrokers />}
+      {(error?.status === 403 || error?.status === 501) && <OwnGroups />}
       {findings.map(({ consequences, ...cause }) => (
         <Finding
           tone={tones[cause.status]}

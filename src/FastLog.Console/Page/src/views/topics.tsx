@@ -5,20 +5,18 @@ import { Badge, Card, Heading, Loaded, Replicas, Tabs } from "../parts/layout";
 import { type Column, Filter, List, PagedTable, Table } from "../parts/tables";
 import { go, link, route } from "../route";
 import { rescan } from "../scan";
-import type { ClusterState } from "./cluster";
+import { type ClusterState, countTroubles, type Troubles } from "./cluster";
 import { Configs } from "./configs";
 import { GroupState } from "./groups";
 import { IcebergTables } from "./iceberg";
 import { CopyBadge, CopyNotice, type Status as MirrorStatus } from "./mirrors";
 import { Produce, Records } from "./records";
 
-type TopicRow = {
+type TopicRow = Troubles & {
   name: string;
   internal: boolean;
   partitions: number;
   replicas: number;
-  underReplicated: number;
-  offline: number;
   sizeBytes: number | null;
   records: number | null;
   recordsPerSecond: number | null;
@@ -37,6 +35,7 @@ type Partition = {
   sizeBytes: number | null;
   tiers?: { localStartOffset: number; remoteBytes: number; uploadLag: UploadLag | null; pendingAgeMs: number | null };
 };
+type TopicState = { topic: TopicRow; partitions: Paged<Partition>; silent: number[] };
 
 const sizeOf = ({ sizeBytes, remoteBytes }: TopicRow) =>
   remoteBytes == null ? bytes(sizeBytes) : `${bytes(sizeBytes)} local, ${bytes(remoteBytes)} remote`;
@@ -56,11 +55,15 @@ const tierColumns: Column<Partition>[] = [
 ];
 
 /** A copy is never called in sync: its replicas may be, while its mirror is stuck. */
-function Health({ offline, underReplicated, mirror }: TopicRow) {
+function Health({ mirror, ...troubles }: TopicRow) {
+  const { offline, underReplicated, isExact } = countTroubles(troubles);
+  const some = isExact ? "" : "At least ";
   const trouble = offline ? (
-    <Badge tone="bad">{offline} offline</Badge>
+    <Badge tone="bad">{`${some}${offline} offline`}</Badge>
+  ) : underReplicated ? (
+    <Badge tone="warn">{`${some}${underReplicated} under-replicated`}</Badge>
   ) : (
-    underReplicated > 0 && <Badge tone="warn">{underReplicated} under-replicated</Badge>
+    !isExact && <Badge tone="warn">Unknown</Badge>
   );
   if (!mirror) return trouble || <Badge tone="good">In sync</Badge>;
   return (
@@ -82,7 +85,7 @@ export function Topics() {
         label="topics"
         path="topics"
         query={{ show, sort }}
-        empty={inTrouble ? `No partition is ${show}.` : "No topics yet. Create one to start writing records."}
+        empty={inTrouble ? `No partition is known to be ${show}.` : "No topics yet. Create one to start writing records."}
         tools={
           <>
             <Filter
@@ -177,7 +180,7 @@ function CreateTopic() {
 
 export function Topic({ id }: { id: string }) {
   const path = `topics/${encodeURIComponent(id)}`;
-  const answer = useApi<{ topic: TopicRow; partitions: Paged<Partition> }>(path, { page: route().query.page });
+  const answer = useApi<TopicState>(path, { page: route().query.page });
   const topic = answer.data?.topic;
   async function grow(values: Values) {
     await send("POST", `${path}/partitions`, { count: +values.count });
@@ -241,14 +244,14 @@ export function Topic({ id }: { id: string }) {
       </Heading>
       {topic?.mirror && <CopyNotice {...topic.mirror} />}
       <Loaded answer={answer}>
-        {({ topic, partitions }) => (
+        {({ topic, partitions, silent }) => (
           <Tabs
             keep={{ id }}
             tabs={{
               Records: <Records topic={id} path={`${path}/records`} isCopy={!!topic.mirror} />,
               Partitions: (
                 <>
-                  <Partitions topic={topic} paged={partitions} />
+                  <Partitions topic={topic} partitions={partitions} silent={silent} />
                   {partitions.items.some((row) => row.tiers) && (
                     <Card title="Tiered storage">
                       <Table
@@ -332,20 +335,28 @@ function MoveTopic({ name, replicas }: TopicRow) {
   );
 }
 
-const Partitions = ({ topic, paged }: { topic: TopicRow; paged: Paged<Partition> }) => (
+function Leader({ id, silent }: { id: number; silent: number[] }) {
+  if (id < 0) return <Badge tone="bad">Offline</Badge>;
+  return silent.includes(id) ? <Badge tone="bad">Broker {id} (no answer)</Badge> : <>Broker {id}</>;
+}
+
+const inSyncOf = ({ isr, replicas }: Partition, silent: number[]) =>
+  `${isr.filter((id) => !silent.includes(id)).length} of ${replicas.length}`;
+
+const Partitions = ({ topic, partitions, silent }: TopicState) => (
   <Card title={plural(topic.partitions, "partition")} tools={<MoveTopic {...topic} />}>
     <PagedTable
       label="Partitions"
-      paged={paged}
+      paged={partitions}
       keyOf={(row) => row.partition}
       columns={[
         [
           "Partition",
           ({ partition }) => <a href={link("topics", { id: topic.name, partition })}>Partition {partition}</a>,
         ],
-        ["Leader", (row) => (row.leader < 0 ? <Badge tone="bad">Offline</Badge> : `Broker ${row.leader}`)],
-        ["Replicas", (row) => <Replicas ids={row.replicas} isr={row.isr} />],
-        ["In sync", (row) => `${row.isr.length} of ${row.replicas.length}`],
+        ["Leader", (row) => <Leader id={row.leader} silent={silent} />],
+        ["Replicas", (row) => <Replicas ids={row.replicas} isr={row.isr} silent={silent} />],
+        ["In sync", (row) => (topic.stale ? "Unknown" : inSyncOf(row, silent))],
         ["First offset", (row) => count(row.startOffset), "number"],
         ["End offset", (row) => count(row.endOffset), "number"],
         ["Size", (row) => bytes(row.sizeBytes), "number"],
