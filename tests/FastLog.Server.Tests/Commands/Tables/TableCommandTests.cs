@@ -56,8 +56,9 @@ public sealed class TableCommandTests : IAsyncLifetime
         Assert.Equal(HealthStatus.Warning, Assert.Single(await CheckAsync()).Status);
         var (exitCode, health, _) = await _shell.RunAsync("fastlog cluster health --wait 1");
         Assert.Matches("warning  table .*paused", health);
-        // The machine may add a warning, as about its free space.
-        Assert.Equal(Regex.IsMatch(health, "warning  (?!table)") ? 3 : 0, exitCode);
+        // The machine may add a warning. That about its free space counts, and those about its load do not.
+        var counts = Regex.IsMatch(health, @"warning  (?!(table|group|capacity|disk-saturated|\w+-backlog) )");
+        Assert.Equal(counts ? 3 : 0, exitCode);
         Assert.True(await _shell.RunAsync("fastlog cluster health") is (3, _, _));
         await _shell.SucceedAsync("fastlog table resume shop_orders");
         await UntilCaughtUpAsync();
