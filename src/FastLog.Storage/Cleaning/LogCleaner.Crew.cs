@@ -49,9 +49,10 @@ public sealed partial class LogCleaner
 
         public CleanerOptions Options { get; }
 
-        /// <summary>Whether a thread of the directory cleans, or waits for a seat to look.</summary>
+        /// <summary>When the last pause for the configured rate ends.</summary>
         public double HeldUntilMs => Volatile.Read(ref _heldUntilMs);
 
+        /// <summary>Whether a thread of the directory cleans, or waits for a seat to look.</summary>
         public bool IsAtWorkIn(LogDirectory directory)
         {
             lock (_lock)
