@@ -85,7 +85,9 @@ export function Topics() {
         label="topics"
         path="topics"
         query={{ show, sort }}
-        empty={inTrouble ? `No partition is known to be ${show}.` : "No topics yet. Create one to start writing records."}
+        empty={
+          inTrouble ? `No partition is known to be ${show}.` : "No topics yet. Create one to start writing records."
+        }
         tools={
           <>
             <Filter
