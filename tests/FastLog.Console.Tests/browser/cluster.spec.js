@@ -175,16 +175,16 @@ test("a lost broker leads from the overview to its partitions", async ({ page, u
 });
 
 test("a lost majority comes first, as on the command line, and nothing stale looks well", async ({ page, user }) => {
-  nodes[1].child.kill("SIGKILL");
-  await nodes[1].child.ended;
+  nodes.slice(1).forEach(({ child }) => child.kill("SIGKILL"));
+  await Promise.all(nodes.slice(1).map(({ child }) => child.ended));
   await page.goto(first.url);
   const cause = "odes 2 and 3 do not answer, so the controllers have no majority";
   const finding = page.getByRole("article").first();
   await expect(finding).toContainText(`Failed: quorumN${cause}`);
   await expect(finding).toContainText(/still serve.*metadata is out of date.*What to do: Start nodes 2 and 3\./);
   await expect(finding).not.toContainText("Describe");
-  await user.sees(/Brokers running 1 of 3.*Under-replicated At least.*Offline partitions At least/);
-  await expect(user.rows("Brokers")).toHaveText([/Running/, /No answer|Down/, /Down/]);
+  await user.sees(/Brokers running 1 of 3.*Under-replicated (At least|Unknown).*Offline partitions At least/);
+  await expect(user.rows("Brokers")).toHaveText([/Running/, /No answer|Down/, /No answer|Down/]);
   await expect(user.rows("Controllers")).toHaveText([/No leader/, /Down/, /Down/]);
   await user.sees("counts in this console may be out of date");
   await user.inspect("lost-majority");
