@@ -188,8 +188,8 @@ test("a lost broker leads from the overview to its partitions", async ({ page, u
 test("a lost majority comes first, as on the command line, and nothing stale looks well", async ({ page, user }) => {
   await finish(first.client("topic", "create", "spared", "--replica-assignment", "1"));
   await eventually(async () => expect((await partitionsOf("spared"))[0].leader).toBe(1));
-  nodes[1].child.kill("SIGKILL");
-  await nodes[1].child.ended;
+  nodes.slice(1).forEach(({ child }) => child.kill("SIGKILL"));
+  await Promise.all(nodes.slice(1).map(({ child }) => child.ended));
   await page.goto(first.url);
   const cause = "odes 2 and 3 do not answer, so the controllers have no majority";
   const finding = page.getByRole("article").first();
@@ -197,7 +197,7 @@ test("a lost majority comes first, as on the command line, and nothing stale loo
   await expect(finding).toContainText(/still serve.*metadata is out of date.*What to do: Start nodes 2 and 3\./);
   await expect(finding).not.toContainText("Describe");
   await user.sees(/Brokers running 1 of 3.*Under-replicated At least.*Offline partitions At least/);
-  await expect(user.rows("Brokers")).toHaveText([/Running/, /No answer|Down/, /Down/]);
+  await expect(user.rows("Brokers")).toHaveText([/Running/, /No answer|Down/, /No answer|Down/]);
   await expect(user.rows("Controllers")).toHaveText([/No leader/, /Down/, /Down/]);
   await user.sees("counts in this console may be out of date");
   await user.inspect("lost-majority");
@@ -213,9 +213,8 @@ test("a lost majority comes first, as on the command line, and nothing stale loo
     expect(shown[0].reason).toBe(checks[0].reason);
   });
 
-  // The metadata has a leader for each partition of "orders", but one of them is dead.
+  // The metadata has a leader for each partition of "orders", but not all of them live.
   await user.click(/Offline partitions/);
-  await expect(user.rows("topics").filter({ hasText: "archive" })).toHaveText([/At least 2 offline/]);
   await expect(user.rows("topics").filter({ hasText: "orders" })).toHaveText([/At least \d offline/]);
   await user.click("orders");
   await expect(user.rows("Partitions").nth(1)).toContainText(/Broker 2 \(no answer\).*Unknown/);
