@@ -20,7 +20,10 @@ internal static class ClusterVerdict
         List<HealthCheck> ofNodes =
         [
             .. brokers.SelectMany(broker => Disks(broker, causes)),
-            .. ailments.Select(ailment => ClusterChecks.OfAilment(ailment, uploads, causes)).Distinct(),
+
+            // Without a controller no silent follower leaves the ISR, so writes wait for it.
+            .. ailments.Select(ailment => ClusterChecks.OfAilment(ailment, uploads, causes)).Distinct()
+                .Select(check => check.Name == "write-stuck" ? check with { CausedBy = lost?.Name } : check),
             .. ClusterChecks.Replicas([.. brokers.SelectMany(broker => broker.Troubles)], causes),
         ];
         List<HealthCheck> checks =
@@ -33,7 +36,8 @@ internal static class ClusterVerdict
             .. ofNodes,
             .. ClusterChecks.Damage(brokers.SelectMany(broker => broker.Damage.Ranges)),
             .. CoordinatorHealth.Check([.. brokers.SelectMany(CoordinatorProblems)]),
-            .. UploadFacts.Check(uploads),
+            // The brokers that do not answer may lead tiered partitions too.
+            .. UploadFacts.Check(uploads).Where(check => check.Status != HealthStatus.Ok || !attendance.IsStale),
             .. facts.Checks,
             .. brokers.SelectMany(broker => LimitChecks.Of(broker, ailments)),
             .. ClusterChecks.NewTopics(attendance.Brokers.Count, facts.Configs),

@@ -25,6 +25,14 @@ internal sealed class PartitionChecks
         IReadOnlyDictionary<string, IReadOnlyList<PartitionState>> topics, Attendance attendance, Causes causes)
     {
         var checks = new PartitionChecks(topics, attendance.BrokersThatAre(BrokerStatus.Silent), causes).Judge();
+        if (attendance.QuorumFailure is { } failure && Unanswered.IsRefusal(failure))
+        {
+            // The brokers hide the topics that a user may not describe.
+            checks = checks.ConvertAll(check => check.Status == HealthStatus.Ok
+                ? check with { Reason = $"{check.Reason}, as far as this user may see topics" }
+                : check);
+        }
+
         if (!attendance.IsStale)
         {
             return checks;

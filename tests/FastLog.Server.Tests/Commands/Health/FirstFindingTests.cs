@@ -208,6 +208,22 @@ public sealed class FirstFindingTests
         Assert.Contains(report.Checks, check => check.Name == "throttle");
     }
 
+    [Fact]
+    public void Stuck_writes_are_a_consequence_of_a_lost_majority()
+    {
+        var report = ClusterVerdict.Of(Ailing(new(Combined) { Gone = [2, 3] }, "write-stuck").ToFacts());
+
+        Assert.Equal("quorum", report.Checks.Single(check => check.Name == "write-stuck").CausedBy);
+    }
+
+    [Fact]
+    public void A_user_who_is_refused_learns_that_topics_may_be_hidden()
+    {
+        var report = ClusterVerdict.Of(new ModelledOutage(Combined) { IsRefused = true }.ToFacts());
+
+        Assert.EndsWith("may see topics", report.Checks.Single(check => check.Name == "offline").Reason);
+    }
+
     private static string TextOf(CheckReport report)
     {
         var text = new StringWriter();
