@@ -27,12 +27,12 @@ internal sealed class LagCourse
     {
         var courses = readings.Select(one => CourseOf(nowMs, one)).ToList();
         ForgetAllBut(readings);
-        if (courses.Select((course, index) => course.PauseEndedBy(readings[index])).Max() is { } pauseMs)
+        if (courses.Select((course, index) => course.PauseEndedBy(nowMs, readings[index])).Max() is { } pause)
         {
-            _pauses = _pauses.With(pauseMs);
+            _pauses = _pauses.With(pause.WaitMs, pause.IntervalMs);
         }
 
-        return Join([.. readings.Zip(courses, (one, course) => (one, course.Add(nowMs, one, _pauses.PatienceMs)))]);
+        return Join([.. readings.Zip(courses, (one, course) => (one, course.Add(nowMs, one, _pauses.UsualMs)))]);
     }
 
     private static Outlook Join(List<(LagReading Reading, Outlook Outlook)> parts)
@@ -42,19 +42,23 @@ internal sealed class LagCourse
             Array.IndexOf(BestToWorst, one.Outlook.Trend),
             !one.Reading.IsAbandoned,
             one.Outlook.Stall?.Ms,
+            !one.Reading.IsUncommitted,
             one.Outlook.Growth,
             one.Reading.Lag));
-        var isAgeKnown = parts.TrueForAll(one => one.Outlook.BehindMs is not null);
+        // A member without a commit may have begun at the end. Then the old records are neither late nor at risk.
+        var committed = parts.FindAll(one => !one.Reading.IsUncommitted);
+        var isAgeKnown = committed.TrueForAll(one => one.Outlook.BehindMs is not null);
         var hasForecasts = parts.TrueForAll(one => one.Outlook is not { Trend: Trend.CatchingUp, CaughtUpInMs: null });
-        return new(worst.Trend, isAgeKnown ? parts.Max(one => one.Outlook.BehindMs) : null)
+        return new(worst.Trend, isAgeKnown ? committed.Max(one => one.Outlook.BehindMs) : null)
         {
-            Growth = parts.Where(one => !one.Reading.IsUncommitted).Sum(one => one.Outlook.Growth),
+            Growth = committed.Sum(one => one.Outlook.Growth),
             CaughtUpInMs =
                 worst.Trend == Trend.CatchingUp && hasForecasts ? parts.Max(one => one.Outlook.CaughtUpInMs) : null,
-            OvertakenInMs = parts.Min(one => one.Outlook.OvertakenInMs),
+            OvertakenInMs = committed.Min(one => one.Outlook.OvertakenInMs),
             Stall = worst.Stall,
             Worst = worst.Trend >= Trend.Steady ? (reading.Position, worst.Growth) : null,
             Uncommitted = parts.Where(one => one.Reading.IsUncommitted).Sum(one => one.Reading.Lag),
+            IsBeyondEnd = parts.Exists(one => one.Reading.IsBeyondEnd),
         };
     }
 

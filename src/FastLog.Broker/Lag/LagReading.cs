@@ -9,6 +9,12 @@ internal readonly record struct LagReading(Position Position, long Lag, long? Ag
     /// <summary>The high watermark.</summary>
     public long End { get; init; } = Position.Offset + Lag;
 
+    /// <summary>Whether the leader did not tell the end this time, so that the lag may be higher.</summary>
+    public bool HasOldEnd { get; init; }
+
+    /// <summary>Whether the position is one that the log has not reached.</summary>
+    public bool IsBeyondEnd => !HasOldEnd && Position.Offset > End;
+
     /// <summary>Whether a member holds the partition, and the group has committed no offset for it.</summary>
     public bool IsUncommitted { get; init; }
 

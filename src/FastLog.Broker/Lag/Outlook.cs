@@ -31,4 +31,10 @@ internal sealed record Outlook(Trend Trend, long? BehindMs)
 
     /// <summary>The records in partitions that members hold without a committed offset. They are not lag.</summary>
     public long Uncommitted { get; init; }
+
+    /// <summary>Whether a committed offset is beyond the end of its log.</summary>
+    public bool IsBeyondEnd { get; init; }
+
+    /// <summary>Whether somebody should look at the group, if it has members.</summary>
+    public bool IsTroubled => Trend >= Trend.FallingBehind || IsBeyondEnd;
 }

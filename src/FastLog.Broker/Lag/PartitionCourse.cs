@@ -7,8 +7,12 @@ namespace FastLog.Broker.Lag;
 /// </summary>
 internal sealed class PartitionCourse
 {
-    // A reader keeps up if each commit covers what the log had this long before.
-    private const long LateMsMax = 15_000;
+    // A reader keeps up if each commit covers what the log had this long before, or a part of its usual pause before:
+    // a checkpoint is committed when it is complete, and those that are seldom take long.
+    private const long LateMsMin = 15_000;
+    private const long LatePartsOfPause = 3;
+
+    private const long PatienceInPauses = 2;
 
     // Consumers commit every 5 s by default, and readings 15 s apart cannot measure a pause that is shorter than that.
     private const long PatienceMsMin = 15_000;
@@ -25,6 +29,7 @@ internal sealed class PartitionCourse
     private LagWindow _window = LagWindow.Empty;
     private CommitPauses _pauses;
     private long _offset;
+    private long _movedAtMs;
     private long _expired;
     private bool _wasStalled;
 
@@ -38,32 +43,50 @@ internal sealed class PartitionCourse
     {
         (_ends, _firstEnd) = (new(nowMs, first.End), first.End);
         (_offset, _expired, IsUncommitted) = (first.Position.Offset, first.Expired, first.IsUncommitted);
+        _movedAtMs = nowMs - first.CommitAgeMs;
         // After a start, the last commit shows how long the group has rested. A younger record only shortens that.
         _waitingSinceMs = nowMs - Math.Min(first.CommitAgeMs, first.AgeMs ?? 0);
     }
 
     public bool IsUncommitted { get; private set; }
 
-    /// <summary>How long records waited at least, if this reading is the first after a commit that moved on.</summary>
-    public long? PauseEndedBy(LagReading reading) => HasMoved(reading) ? _ends.Newest.AtMs - _waitingSinceMs : null;
+    /// <summary>If this reading is the first after a commit that moved on: how long records waited for it at least,
+    /// and the time since the one before.</summary>
+    public (long WaitMs, long IntervalMs)? PauseEndedBy(long nowMs, LagReading reading) =>
+        HasMoved(reading) && !reading.HasOldEnd && _waitingSinceMs is { } sinceMs
+            ? (_ends.Newest.AtMs - sinceMs, CommitAtMs(nowMs, reading) - _movedAtMs)
+            : null;
 
-    /// <summary>Takes the next reading, with the pause that the group as a whole has earned.</summary>
-    public Outlook Add(long nowMs, LagReading reading, long groupPatienceMs)
+    /// <summary>Takes the next reading, with the usual pause of the group as a whole.</summary>
+    public Outlook Add(long nowMs, LagReading reading, long groupPauseMs)
     {
-        Follow(nowMs, reading);
-        var patienceMs = Math.Max(groupPatienceMs, _pauses.PatienceMs);
+        // An old end gives too low a lag. It can only confirm that the reader still does not get to what it knew of.
+        var isHeldUp = reading.Lag > 0 && (reading.IsOffline || (_wasStalled && !HasMoved(reading)));
+        if (reading.HasOldEnd && !isHeldUp)
+        {
+            return new(Trend.Unknown, BehindMs: null);
+        }
+
+        if (PauseEndedBy(nowMs, reading) is { } pause)
+        {
+            _pauses = _pauses.With(pause.WaitMs, pause.IntervalMs);
+        }
+
+        var pauseMs = Math.Max(groupPauseMs, _pauses.UsualMs);
+        var patienceMs = PatienceInPauses * pauseMs;
+        Follow(nowMs, reading, pauseMs);
         // Without a commit, nobody can know whether the member wants the records from before it got the partition.
         var isOwed = !reading.IsUncommitted || reading.End > _firstEnd;
         var waitedMs = nowMs - _waitingSinceMs;
         var isStalled = isOwed && waitedMs > Math.Max(StalledMsMin, patienceMs);
-        FollowRest(nowMs, reading, isStalled);
+        FollowRest(nowMs, reading, isStalled, pauseMs);
         if (reading.Lag == 0)
         {
             // A reader beyond the end has not read what comes next, and will skip it or start anew.
-            return new(reading.Position.Offset > reading.End ? Trend.Unknown : Trend.CaughtUp, BehindMs: 0);
+            return new(reading.IsBeyondEnd ? Trend.Unknown : Trend.CaughtUp, BehindMs: 0);
         }
 
-        var dueMs = LateMsMax + Math.Max(PatienceMsMin, patienceMs);
+        var dueMs = LateMsMin + Math.Max(PatienceMsMin, patienceMs);
         if (!isStalled && reading.Expired == 0 && nowMs - _onTimeAtMs <= dueMs)
         {
             return new(Trend.KeepingUp, reading.AgeMs);
@@ -92,31 +115,29 @@ internal sealed class PartitionCourse
     private bool HasMoved(LagReading reading) =>
         reading.Position.Offset != _offset || reading.IsUncommitted != IsUncommitted;
 
+    private long CommitAtMs(long nowMs, LagReading reading) => Math.Max(_ends.Newest.AtMs, nowMs - reading.CommitAgeMs);
+
     /// <summary>Notes the end, the wait, and the lag that a new commit left.</summary>
-    private void Follow(long nowMs, LagReading reading)
+    private void Follow(long nowMs, LagReading reading, long pauseMs)
     {
         var (previous, offset, hasMoved) = (_ends.Newest, reading.Position.Offset, HasMoved(reading));
-        if (PauseEndedBy(reading) is { } pauseMs)
-        {
-            _pauses = _pauses.With(pauseMs);
-        }
-
         if ((_wasStalled && hasMoved) || nowMs - previous.AtMs > ReadingGapMsMax)
         {
             // What came before says nothing about how the group works off what it has now.
             (_window, _wasStalled) = (LagWindow.Empty, _wasStalled && !hasMoved);
         }
 
-        _ends = _ends.With(nowMs, reading.End, fromMs: previous.AtMs - LateMsMax);
-        var commitAtMs = Math.Max(previous.AtMs, nowMs - reading.CommitAgeMs);
+        var (commitAtMs, lateMs) = (CommitAtMs(nowMs, reading), Math.Max(LateMsMin, pauseMs / LatePartsOfPause));
+        _ends = _ends.With(nowMs, reading.End, lookBackMs: lateMs);
         if (hasMoved)
         {
+            _movedAtMs = commitAtMs;
             _waitingSinceMs = offset < previous.End ? commitAtMs : nowMs;
-            _onTimeAtMs = _ends.IsReached(offset, commitAtMs - LateMsMax) ? commitAtMs : null;
+            _onTimeAtMs = _ends.IsReached(offset, commitAtMs - lateMs) ? commitAtMs : null;
             var end = _ends.At(commitAtMs) ?? reading.End;
             var lag = Math.Max(0, reading.Lag + reading.Expired - (reading.End - end));
             _window = (_onTimeAtMs is null ? _window : LagWindow.Empty)
-                .With(new(commitAtMs, lag, end, reading.RetainedMs + (nowMs - commitAtMs)));
+                .With(new(commitAtMs, lag, end, reading.RetainedMs + (nowMs - commitAtMs)), pauseMs);
         }
         else if (reading.IsUncommitted && previous.End <= _firstEnd && reading.End > _firstEnd)
         {
@@ -134,7 +155,7 @@ internal sealed class PartitionCourse
 
     /// <summary>While the group is stalled or loses records, there is no commit to wait for: each reading counts.
     /// </summary>
-    private void FollowRest(long nowMs, LagReading reading, bool isStalled)
+    private void FollowRest(long nowMs, LagReading reading, bool isStalled, long pauseMs)
     {
         if (isStalled != _wasStalled)
         {
@@ -143,7 +164,7 @@ internal sealed class PartitionCourse
 
         if (reading.Lag > 0 && (isStalled || reading.Expired > _expired))
         {
-            _window = _window.With(new(nowMs, reading.Lag + reading.Expired, reading.End, reading.RetainedMs));
+            _window = _window.With(new(nowMs, reading.Lag + reading.Expired, reading.End, reading.RetainedMs), pauseMs);
             // Thousands of groups may rest in quiet topics, and one moment says all about each.
             _window = isStalled && _window.First.End == reading.End ? _window.Newest : _window;
         }
@@ -160,7 +181,7 @@ internal sealed class PartitionCourse
         {
             Trend.Stalled => 1,
             Trend.CatchingUp or Trend.FallingBehind =>
-                (_window.First.RetainedMs - _window.Last.RetainedMs) / (double)(_window.Last.AtMs - _window.First.AtMs),
+                (_window.Base.RetainedMs - _window.Last.RetainedMs) / (double)(_window.Last.AtMs - _window.Base.AtMs),
             _ => null,
         };
         long?[] overtakenInMs =

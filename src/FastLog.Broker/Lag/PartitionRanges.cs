@@ -14,15 +14,15 @@ internal sealed class PartitionRanges(ClusterNode node, UnreadRecords own, TimeP
 {
     private static readonly TimeSpan AnswerTimeMax = TimeSpan.FromSeconds(1);
 
-    private Dictionary<(Guid TopicId, int Index), (long Start, long End)> _told = [];
+    private Dictionary<(Guid TopicId, int Index), Extent> _told = [];
     private Dictionary<Position, UnreadStart> _unread = [];
 
     /// <summary>Whether there is such a partition; a group may remember one that is gone.</summary>
     public bool Exists(string topic, int index) => node.Image.FindTopic(topic)?.FindPartition(index) is not null;
 
     /// <summary>The range as this broker has it, or as the leader told it last; null when it never did.</summary>
-    public (long Start, long End)? Find(string topic, int index) =>
-        node.Replicas.Find(topic, index) is { } led ? (led.LogStartOffset, led.HighWatermark)
+    public Extent? Find(string topic, int index) =>
+        node.Replicas.Find(topic, index) is { } led ? new Extent(led.LogStartOffset, led.HighWatermark, IsOld: false)
         : node.Image.FindTopic(topic) is { } known
             && Volatile.Read(ref _told).TryGetValue((known.Id, index), out var told) ? told
         : null;
@@ -31,7 +31,7 @@ internal sealed class PartitionRanges(ClusterNode node, UnreadRecords own, TimeP
     /// first unread record, as Kafka does not, only deleted records are left out.</summary>
     public LagReading? ReadingAt(Position position)
     {
-        if (Find(position.Topic, position.Index) is not var (start, end))
+        if (Find(position.Topic, position.Index) is not var (start, end, isOld))
         {
             return null;
         }
@@ -43,6 +43,7 @@ internal sealed class PartitionRanges(ClusterNode node, UnreadRecords own, TimeP
         return new(position, Math.Max(0, end - first), ageMs)
         {
             End = end,
+            HasOldEnd = isOld,
             // A single offset may have been a transaction marker.
             Expired = start - position.Offset > 1 ? start - position.Offset : 0,
             IsOffline = node.Image.FindTopic(position.Topic)?.FindPartition(position.Index)?.Leader < 0,
@@ -66,13 +67,17 @@ internal sealed class PartitionRanges(ClusterNode node, UnreadRecords own, TimeP
             .GroupBy(item => item.Leader, item => item.Name)
             .Select(led => AskAsync(led.Key, led, late.Token));
         var answers = (await Task.WhenAll(asking).ConfigureAwait(false)).SelectMany(answer => answer).ToDictionary();
-        Dictionary<(Guid TopicId, int Index), (long Start, long End)> told = [];
+        Dictionary<(Guid TopicId, int Index), Extent> told = [];
         foreach (var (name, id, _) in wanted)
         {
-            // A partition that is offline stays where it was.
-            if (answers.TryGetValue(name, out var range) || _told.TryGetValue(id, out range))
+            if (answers.TryGetValue(name, out var range))
             {
-                told[id] = range;
+                told[id] = new(range.Start, range.End, IsOld: false);
+            }
+            else if (_told.TryGetValue(id, out var last))
+            {
+                // A partition that is offline, or whose leader does not answer, stays where it was.
+                told[id] = last with { IsOld = true };
             }
         }
 
@@ -147,4 +152,7 @@ internal sealed class PartitionRanges(ClusterNode node, UnreadRecords own, TimeP
                 .Select(found => ((topic.Name, found.PartitionIndex), found.Offset))).ToDictionary();
         }
     }
+
+    /// <summary>A partition's range. It is old if its leader did not tell it when it was last asked.</summary>
+    public readonly record struct Extent(long Start, long End, bool IsOld);
 }

@@ -6,7 +6,7 @@ namespace FastLog.Broker.Lag;
 /// </summary>
 internal readonly struct RecentEnds
 {
-    private const long GapMsMin = 5_000;
+    private const long GapsPerLookBack = 3;
 
     private readonly (long AtMs, long End)[] _ends;
 
@@ -16,12 +16,13 @@ internal readonly struct RecentEnds
 
     public (long AtMs, long End) Newest => _ends[^1];
 
-    /// <summary>Adds a reading, and forgets what is not needed to look back to <paramref name="fromMs"/>.</summary>
-    public RecentEnds With(long nowMs, long end, long fromMs)
+    /// <summary>Adds a reading, and forgets what is not needed to look back so far from the one before.</summary>
+    public RecentEnds With(long nowMs, long end, long lookBackMs)
     {
+        var fromMs = Newest.AtMs - lookBackMs;
         var first = Math.Max(0, Array.FindLastIndex(_ends, one => one.AtMs <= fromMs));
         var kept = _ends.AsSpan(first);
-        var isCrowded = kept is [.., var before, var last] && last.AtMs - before.AtMs < GapMsMin;
+        var isCrowded = kept is [.., var before, var last] && last.AtMs - before.AtMs < lookBackMs / GapsPerLookBack;
         return new([.. isCrowded ? kept[..^1] : kept, (nowMs, end)]);
     }
 

@@ -61,7 +61,7 @@ internal sealed class LagAnswers(ClientService broker, RequestContext context, D
         });
 
         // Most groups without members are simply not used any more.
-        var troubled = active.Where(id => watched.GetValueOrDefault(id)?.Outlook.Trend >= Trend.FallingBehind);
+        var troubled = active.Where(id => watched.GetValueOrDefault(id) is { Outlook.IsTroubled: true });
         var asked = request.OutlookOfGroups.Union(request.IncludeTroubledGroups ? troubled.Concat(restless) : []);
         foreach (var id in asked.Where(MaySeeGroup))
         {

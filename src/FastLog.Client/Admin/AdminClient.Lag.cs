@@ -48,8 +48,8 @@ public sealed partial class AdminClient
 
     /// <summary>Where groups are heading. A group is left out without Describe on it and on its topics, and if its
     /// broker does not answer, or is Kafka or an older FastLog.</summary>
-    /// <param name="groupIds">The groups; null for those that keep rebalancing, or that have members and are stalled
-    /// or falling behind.</param>
+    /// <param name="groupIds">The groups; null for those that keep rebalancing, or that have members and are stalled,
+    /// fall behind or have an offset beyond the end of a log.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="KafkaException">No broker can be reached.</exception>
     public async Task<IReadOnlyDictionary<string, GroupOutlook>> DescribeGroupOutlooksAsync(

@@ -132,7 +132,8 @@ internal static class GroupApi
         static (long?, long?) RankOf(GroupStanding? standing, long? lag) => (standing?.RankMs, lag);
     }
 
-    /// <summary>Finds the groups that keep rebalancing, or that have members and are stuck or falling behind.</summary>
+    /// <summary>Finds the groups that keep rebalancing, or that have members and are stuck, fall behind or are beyond
+    /// the end of a log.</summary>
     public static async Task<TroubledGroups> TroubledAsync(Session session, CancellationToken cancellationToken)
     {
         // Health has its own checks for the writers of tables.

@@ -135,7 +135,81 @@ public sealed class LagCourseTests
     [Fact]
     public void An_offset_beyond_the_end_is_not_caught_up() => Assert.All(
         RunBoth(60, second => [At(0, 100 * second), new(new("t", 1, 900), 0, 0) { End = 60 }]),
-        outlook => Assert.Equal(Trend.Unknown, outlook.Trend));
+        outlook => Assert.Equal((Trend.Unknown, true), (outlook.Trend, outlook.IsTroubled)));
+
+    [Fact]
+    public void Old_records_in_a_partition_without_a_commit_are_neither_late_nor_at_risk()
+    {
+        var old = new LagReading(new("t", 1, 0), 500, AgeMs: 604_800_000) { IsUncommitted = true, RetainedMs = -5 };
+
+        var alone = RunBoth(15, _ => [old])[0];
+        var beside = RunBoth(15, second => [At(0, 100 * second), old])[0];
+
+        Assert.Equal((null, null, 500), (alone.BehindMs, alone.OvertakenInMs, alone.Uncommitted));
+        Assert.Equal((0, null, 500), (beside.BehindMs, beside.OvertakenInMs, beside.Uncommitted));
+    }
+
+    [Fact]
+    public void A_quiet_partition_without_a_commit_does_not_hide_one_that_is_not_catching_up()
+    {
+        var quiet = new LagReading(new("t", 1, 0), 900_000, AgeMs: 1) { IsUncommitted = true };
+
+        Assert.Equal(0, RunBoth(300, second => [At(0, 100 * (second - 500)), quiet])[^1].Worst?.Position.Index);
+    }
+
+    [Theory]
+    [InlineData(-5)]
+    [InlineData(0)]
+    [InlineData(5)]
+    public void An_end_that_the_leader_did_not_confirm_gives_no_trend(int beyond)
+    {
+        var done = new LagReading(new("t", 0, 100), 0, 0);
+        var old = new LagReading(new("t", 0, 100 + beyond), Math.Max(0, -beyond), 0) { End = 100, HasOldEnd = true };
+
+        Assert.Equal(Trend.CaughtUp, RunBoth(15, _ => [done])[0].Trend);
+        Assert.All(RunBoth(300, _ => [old]), outlook => Assert.Equal(new(Trend.Unknown, BehindMs: null), outlook));
+        Assert.Equal(Trend.CaughtUp, RunBoth(15, _ => [new(new("t", 0, 200), 0, 0)])[0].Trend);
+    }
+
+    [Fact]
+    public void A_stall_outlasts_the_silence_of_the_leader()
+    {
+        Run(120, _ => 7000);
+
+        Assert.Equal(Trend.Stalled, Run(15, _ => 7000, one => one with { HasOldEnd = true })[0].Trend);
+    }
+
+    [Fact]
+    public void A_small_deficit_adds_up_to_a_trend_and_a_forecast() => Assert.All(
+        Run(14_400, second => (99 * second) - 5000)[40..],
+        one => Assert.Equal(
+            (Trend.FallingBehind, 1, 100 * (3_600_000 - one.BehindMs)), (one.Trend, one.Growth, one.OvertakenInMs)));
+
+    [Theory]
+    [InlineData(99, 0, 300)]
+    [InlineData(1, 3600, 7500)]
+    public void Growth_that_has_ended_is_forgotten(int deficit, int seconds, int forgottenAfterSeconds)
+    {
+        var lag = 50_000L;
+        Run(600, second => (100 * second) - lag);
+        Run(15 + seconds, second => (100 * second) - (lag += 15 * deficit));
+
+        Assert.Equal(Trend.Steady, Run(forgottenAfterSeconds - seconds, second => (100 * second) - lag)[^1].Trend);
+    }
+
+    [Fact]
+    public void Two_outages_earn_no_patience_once_the_group_commits_often_again()
+    {
+        for (var outage = 0; outage < 2; outage++)
+        {
+            var offset = 100 * _second;
+            Run(300, _ => offset);
+            Run(45, second => (100 * second) - 5);
+        }
+
+        var last = (100 * _second) - 5;
+        Assert.Equal(Trend.Stalled, Run(120, _ => last)[^1].Trend);
+    }
 
     [Fact]
     public void A_partition_that_the_group_no_longer_has_is_forgotten()

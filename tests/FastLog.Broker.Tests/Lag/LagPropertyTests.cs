@@ -33,12 +33,12 @@ public sealed class LagPropertyTests(ITestOutputHelper output)
         });
         var readingSeconds = Pick(ReadingSeconds);
 
-        // A commit may take two pauses or 15 s, and one that keeps up may be 15 s and a burst late.
+        // A commit may take two pauses or 15 s. One that keeps up may be 15 s or a third of a pause late, and a burst.
         var seenFrom = slowFrom + Math.Max(15, 2 * slow.CommitSeconds) + readingSeconds
-            + ((15 + slow.BurstSeconds) / (1 - speed));
+            + ((Math.Max(15, slow.CommitSeconds / 3) + slow.BurstSeconds) / (1 - speed));
         // A backlog that shrank lately is judged over two minutes, of which the second has to agree.
         seenFrom += slowFrom > 0 && slow.BacklogSeconds > 0 ? 60 : readingSeconds;
-        var outlooks = Run([slow, .. others], readingSeconds).FindAll(one => one.Second > seenFrom);
+        var outlooks = Run([slow, .. others], readingSeconds, seconds: 3300).FindAll(one => one.Second > seenFrom);
 
         var story = $"{slow}, at {speed} from {slowFrom} s, read every {readingSeconds} s";
         AssertAll(outlooks, one => one is { Trend: Trend.Unknown or >= Trend.Steady, CaughtUpInMs: null }, story);
@@ -58,10 +58,52 @@ public sealed class LagPropertyTests(ITestOutputHelper output)
         var outlooks = Run([first, first with { Index = 1, Phase = _random.Next(300) }], readingSeconds);
 
         var story = $"{first}, read every {readingSeconds} s";
-        AssertAll(outlooks, one => one.Trend != Trend.FallingBehind, story);
-        // The broker must have seen two whole pauses.
+        // Until the broker has seen two whole pauses, it cannot tell one of over 90 s from a stall.
+        var mayStall = first.CommitSeconds > 90;
+        AssertAll(outlooks, one => one.Trend <= Trend.Steady || (mayStall && one.Trend == Trend.Stalled), story);
         var settled = outlooks.FindAll(one => one.Second > (3 * first.CommitSeconds) + (2 * readingSeconds) + 10);
         AssertAll(settled, one => one.Trend is Trend.CaughtUp or Trend.KeepingUp, story);
+    });
+
+    [Fact]
+    public void A_group_whose_checkpoints_take_a_while_keeps_up() => ForEachGroup(() =>
+    {
+        var reader = Checkpointing() with { Speed = _ => 20 };
+        var readingSeconds = Pick([2, 5, 15]);
+
+        var outlooks = Run([reader], readingSeconds);
+
+        var story = $"{reader}, read every {readingSeconds} s";
+        AssertAll(outlooks, one => one.Trend is <= Trend.Steady or Trend.Stalled, story);
+        var settled = outlooks.FindAll(one => one.Second > 60 + (4 * reader.CommitSeconds));
+        AssertAll(settled, one => one.Trend == Trend.KeepingUp, story);
+    });
+
+    [Fact]
+    public void The_varying_time_that_checkpoints_take_is_no_direction() => ForEachGroup(() =>
+    {
+        var reader = Checkpointing() with { Speed = _ => 1, BacklogSeconds = 1000, BurstSeconds = 1 };
+
+        var outlooks = Run([reader], readingSeconds: 15).FindAll(one => one.Second > 60 + (4 * reader.CommitSeconds));
+
+        AssertAll(outlooks, one => one is { Trend: Trend.Steady, Growth: 0 }, $"{reader}");
+    });
+
+    [Fact]
+    public void Rare_records_that_wait_for_a_seldom_commit_are_no_stall() => ForEachGroup(() =>
+    {
+        var gapSeconds = Pick([120, 240, 400]);
+        var reader = new ModelledReader(0, WritesPerSecond: 1, CommitSeconds: 180)
+        {
+            Phase = _random.Next(180),
+            Writes = _ => _random.Next(gapSeconds) == 0,
+        };
+
+        // Only a wait that happens to be long shows the pause, so it takes many records to learn it.
+        var outlooks = Run([reader], readingSeconds: 15, seconds: 120 * gapSeconds)
+            .FindAll(one => one.Second > 90 * gapSeconds);
+
+        AssertAll(outlooks, one => one.Trend is Trend.CaughtUp or Trend.KeepingUp, $"{reader}, gap {gapSeconds} s");
     });
 
     [Fact]
@@ -110,11 +152,12 @@ public sealed class LagPropertyTests(ITestOutputHelper output)
         }
     }
 
-    private static List<(int Second, Outlook Outlook)> Run(List<ModelledReader> readers, int readingSeconds)
+    private static List<(int Second, Outlook Outlook)> Run(
+        List<ModelledReader> readers, int readingSeconds, int seconds = RunSeconds)
     {
         var course = new LagCourse();
         List<(int, Outlook)> outlooks = [];
-        for (var second = 0; second < RunSeconds; second++)
+        for (var second = 0; second < seconds; second++)
         {
             if (second % readingSeconds == 0)
             {
@@ -133,6 +176,9 @@ public sealed class LagPropertyTests(ITestOutputHelper output)
         Phase = _random.Next(300),
         ClockErrorMs = Pick(ClockErrorsMs),
     };
+
+    private ModelledReader Checkpointing() =>
+        Reader(0) with { CommitSeconds = Pick([180, 300]), CommitDelaySeconds = () => _random.Next(20, 41) };
 
     private T Pick<T>(T[] choices) => choices[_random.Next(choices.Length)];
 }

@@ -10,9 +10,16 @@ internal sealed record ModelledReader(int Index, int WritesPerSecond, int Commit
     private long _end;
     private long _second;
     private (long Offset, long Second) _commit;
+    private (long Offset, long Second) _checkpoint;
 
     /// <summary>The producer sends what it has once in so many seconds.</summary>
     public int BurstSeconds { get; init; } = 1;
+
+    /// <summary>Whether the producer writes in a second.</summary>
+    public Func<long, bool> Writes { get; init; } = _ => true;
+
+    /// <summary>How long after it has noted its position the consumer commits it; less than its pause.</summary>
+    public Func<int> CommitDelaySeconds { get; init; } = () => 0;
 
     /// <summary>Shifts its commits against the readings.</summary>
     public int Phase { get; init; }
@@ -44,13 +51,18 @@ internal sealed record ModelledReader(int Index, int WritesPerSecond, int Commit
     public void Tick()
     {
         _second++;
-        _written += WritesPerSecond;
+        _written += Writes(_second) ? WritesPerSecond : 0;
         _end = _second % BurstSeconds == 0 ? _written : _end;
         _read = Math.Min(End, _read + (Speed(_second) * WritesPerSecond));
-        // Like librdkafka, it commits only an offset that has changed.
-        if ((_second + Phase) % CommitSeconds == 0 && (long)_read > _commit.Offset)
+        if ((_second + Phase) % CommitSeconds == 0)
         {
-            _commit = ((long)_read, _second);
+            _checkpoint = ((long)_read, _second + CommitDelaySeconds());
+        }
+
+        // Like librdkafka, it commits only an offset that has changed.
+        if (_checkpoint.Second == _second && _checkpoint.Offset > _commit.Offset)
+        {
+            _commit = _checkpoint;
         }
     }
 }

@@ -128,7 +128,9 @@ public sealed class LagTests(LagTests.Node node) : IClassFixture<LagTests.Node>
         consumer.Subscribe([id, other]);
         await consumer.RecordsAsync(Wait.Timeout()).FirstAsync();
 
-        await UntilAllSayAsync(id, lag: 0, hours: 8);
+        await Wait.UntilAsync(async () =>
+            (await Admin.DescribeGroupOutlooksAsync([id])).GetValueOrDefault(id)?.UncommittedRecords > 0);
+        await UntilAllSayAsync(id, lag: 0, hours: 0);
 
         var outlook = (await Admin.DescribeGroupOutlooksAsync([id]))[id];
         var listed = (await GroupSurvey.ReadAsync(Admin, default)).Single(one => one.Group.GroupId == id);
