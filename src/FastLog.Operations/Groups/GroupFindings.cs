@@ -28,10 +28,12 @@ internal static class GroupFindings
             yield return FallingBehind(lag, outlook);
         }
 
-        // Every new group is without a commit for a moment, and share groups never commit.
-        if (report.Standing.Uncommitted > 0 && outlook.Trend >= LagTrend.Steady && lag.Group.Type != "share")
+        // Every new group is without a commit for a moment.
+        if (report.Standing.LacksCommit && outlook.Trend >= LagTrend.Steady)
         {
-            yield return Uncommitted([.. lag.Partitions.Where(one => one.Uncommitted > 0)], outlook);
+            yield return lag.Partitions.Where(one => one.Uncommitted > 0).ToList() is { Count: > 0 } held
+                ? Uncommitted(held, outlook)
+                : UncommittedInRebalance(outlook);
         }
 
         if (lag.Partitions.Where(one => one.IsBeyondEnd).ToList() is [var beyond, .. var others])
@@ -144,6 +146,10 @@ internal static class GroupFindings
             "That client hangs, fails on its first record, or does not commit. Read its log."
                 + (isStalled ? "" : " If it began at the end on purpose, this ends with its first commit."));
     }
+
+    private static (string, string) UncommittedInRebalance(GroupOutlook outlook) => (
+        $"The group is rebalancing, and has committed no offset in {outlook.WorstPartition}.",
+        "A member may hang or fail on its first record there. Read the logs of the members.");
 
     private static string Likewise(int othersCount) =>
         othersCount == 0 ? "" : $" The same holds for {othersCount} more of its partitions.";

@@ -20,14 +20,21 @@ public sealed record PartitionLag(
     /// truncation of the log it is 0.</summary>
     public long? Lag => ShareLag ?? (Committed is null ? null : UnreadCount);
 
+    /// <summary>Whether the group is a share group, which never commits.</summary>
+    internal bool IsShared { get; init; }
+
     /// <summary>The records in a partition without a committed offset, which has no lag; otherwise null.</summary>
-    internal long? Uncommitted => Committed is null && ShareLag is null ? UnreadCount : null;
+    internal long? Uncommitted => Committed is null && !IsShared ? UnreadCount : null;
+
+    /// <summary>Whether nothing is left to read.</summary>
+    internal bool IsDone => (Lag ?? UnreadCount) == 0 && !IsBeyondEnd;
 
     /// <summary>Whether the committed offset is one that the log has not reached.</summary>
     internal bool IsBeyondEnd => Committed > End;
 
-    /// <summary>The age of the first unread record; 0 without one, and null if unknown.</summary>
-    internal long? BehindMs => (Lag ?? Uncommitted) == 0 ? 0 : Unread?.AgeMs;
+    /// <summary>The age of the first unread record; 0 without one, and null if unknown. Without a committed offset it
+    /// is unknown, because the member may have begun at the end.</summary>
+    internal long? BehindMs => Lag == 0 ? 0 : Committed is null ? null : Unread?.AgeMs;
 
     /// <summary>What the leader found from the committed offset on; null if it was not asked or did not answer.
     /// </summary>
@@ -89,6 +96,7 @@ public sealed record GroupLag(GroupDescription Group, IReadOnlyList<PartitionLag
             ends.TryGetValue(partition, out var end) ? end : null,
             owners.GetValueOrDefault(partition))
         {
+            IsShared = shared is not null,
             ShareLag = shared is not null && shared.TryGetValue(partition, out var start) ? start.Lag : null,
             Problem = problems.GetValueOrDefault(partition),
         });

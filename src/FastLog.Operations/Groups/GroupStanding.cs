@@ -5,7 +5,7 @@ using static System.FormattableString;
 namespace FastLog.Operations.Groups;
 
 /// <summary>How far a group is behind in time, and where that is heading. Null means unknown or never.</summary>
-/// <param name="BehindMs">The age of its oldest unread record.</param>
+/// <param name="BehindMs">The age of its oldest unread record, in the partitions with a committed offset.</param>
 /// <param name="Expired">The offsets that were deleted before it read them.</param>
 /// <param name="HasMembers">Whether consumers have joined it.</param>
 /// <param name="Outlook">Its trend.</param>
@@ -40,8 +40,8 @@ internal sealed record GroupStanding(long? BehindMs, long Expired, bool HasMembe
     public string? Detail => this switch
     {
         { BeyondEnd: { } partition } => $"{partition} ends before the committed offset",
-        { Uncommitted: > 0 } => Invariant($"{Uncommitted:N0} unread without a commit"),
-        { Outlook.WorstPartition: { } partition, HasSeveralPartitions: true } => $"worst in {partition}",
+        { LacksCommit: true } => Invariant($"{Uncommitted:N0} unread without a commit"),
+        { Outlook.WorstPartition: { } partition, Partitions.Count: > 1 } => $"worst in {partition}",
         _ => null,
     };
 
@@ -54,29 +54,41 @@ internal sealed record GroupStanding(long? BehindMs, long Expired, bool HasMembe
         _ => null,
     };
 
-    private bool HasSeveralPartitions { get; init; }
+    /// <summary>Whether records wait without a commit, and no partition with a commit does worse.</summary>
+    [JsonIgnore]
+    public bool LacksCommit => Uncommitted > 0 && !Partitions.Any(one =>
+        one.Committed is not null && one.Partition == (Outlook.WorstPartition ?? Outlook.StalledPartition));
+
+    private IReadOnlyList<PartitionLag> Partitions { get; init; } = [];
+
+    // Members hold no partitions then, so only the broker knows those without a commit.
+    private bool IsRebalancing { get; init; }
 
     // The outlook of a share group is joined from its leaders, and does not show whether one is missing.
     private bool IsWatchedAsOne { get; init; }
 
     public static GroupStanding Of(IReadOnlyList<PartitionLag> partitions, string state)
     {
-        var isDone = partitions.Count > 0
-            && partitions.All(one => (one.Lag ?? one.Uncommitted) == 0 && !one.IsBeyondEnd);
+        var committed = partitions.Where(one => one.Committed is not null).ToList();
+        var isDone = partitions.Count > 0 && partitions.All(one => one.IsDone);
         return new(
             // The age of some partitions alone would be too low, and look like good news.
-            partitions.All(one => one.BehindMs is not null) ? partitions.Max(one => one.BehindMs) : null,
+            committed.TrueForAll(one => one.BehindMs is not null) ? committed.Max(one => one.BehindMs) : null,
             // A single offset may have been a transaction marker.
-            partitions.Sum(one => one is { Committed: not null, Unread.Expired: > 1 } ? one.Unread.Expired : 0),
+            committed.Sum(one => one.Unread?.Expired > 1 ? one.Unread.Expired : 0),
             state != "Empty",
             new(isDone ? LagTrend.CaughtUp : LagTrend.Unknown))
         {
-            RankMs = partitions.Max(one => (one.IsBeyondEnd ? null : one.BehindMs) ?? (long?)OutlookAgeMsMax) ?? 0,
+            RankMs = partitions.Select(RankMsOf).DefaultIfEmpty().Max(),
             Uncommitted = partitions.Sum(one => one.Uncommitted) ?? 0,
             BeyondEnd = partitions.FirstOrDefault(one => one.IsBeyondEnd)?.Partition,
-            HasSeveralPartitions = partitions.Count > 1,
-            IsWatchedAsOne = partitions.Count > 0 && partitions.All(one => one is { End: not null, ShareLag: null }),
+            Partitions = partitions,
+            IsRebalancing = state is not ("Stable" or "Empty"),
+            IsWatchedAsOne = partitions.Count > 0 && partitions.All(one => one is { End: not null, IsShared: false }),
         };
+
+        static long RankMsOf(PartitionLag one) =>
+            one.IsDone ? 0 : (one.IsBeyondEnd ? null : one.BehindMs) ?? OutlookAgeMsMax;
     }
 
     public static GroupStanding Of(SurveyedGroup group) => group.Standing;
@@ -85,10 +97,11 @@ internal sealed record GroupStanding(long? BehindMs, long Expired, bool HasMembe
     /// </summary>
     public GroupStanding With(GroupOutlook? told) => this with
     {
+        Uncommitted = KnowsMore(told) ? Math.Max(Uncommitted, told!.UncommittedRecords) : Uncommitted,
         Outlook = told switch
         {
             null => Outlook,
-            _ when Outlook.Trend == LagTrend.CaughtUp || IsTooGood(told) =>
+            _ when (Outlook.Trend == LagTrend.CaughtUp && !KnowsMore(told)) || IsTooGood(told) =>
                 Outlook with { KeepsRebalancing = told.KeepsRebalancing },
             // What is unread has come since the broker looked.
             { Trend: LagTrend.CaughtUp } when IsWatchedAsOne || BehindMs is > 0 and <= OutlookAgeMsMax =>
@@ -105,6 +118,8 @@ internal sealed record GroupStanding(long? BehindMs, long Expired, bool HasMembe
         < 48 * 3600 and var seconds => Invariant($"{seconds / 3600:0} h"),
         var seconds => Invariant($"{seconds / 86400:0} d"),
     };
+
+    private bool KnowsMore(GroupOutlook? told) => IsRebalancing && told is { UncommittedRecords: > 0 };
 
     /// <summary>Whether good news leaves out a partition, as that of FastLog up to 0.7.0 does.</summary>
     private bool IsTooGood(GroupOutlook told) =>

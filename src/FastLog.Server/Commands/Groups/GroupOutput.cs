@@ -136,10 +136,13 @@ internal static class GroupOutput
     private static void WriteVerdict(GroupDocument document, TextWriter to)
     {
         // Records with timestamps in the future are unread and have no age.
-        if (document.Standing is { BehindMs: { } behindMs } standing
-            && (behindMs > 0 || document.Lag > 0 || standing.Uncommitted > 0))
+        if (document.Standing is { BehindMs: { } behindMs } standing && (behindMs > 0 || document.Lag > 0))
         {
             to.WriteLine($"The oldest unread record is {Age.Show(behindMs)} old: {TrendOf(standing)}.");
+        }
+        else if (document.Standing is { Uncommitted: > 0 } waiting)
+        {
+            to.WriteLine($"Trend: {TrendOf(waiting)}.");
         }
 
         foreach (var (reason, advice) in document.Findings)

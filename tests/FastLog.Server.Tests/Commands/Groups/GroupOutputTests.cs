@@ -115,7 +115,7 @@ public class GroupOutputTests
     }
 
     [Fact]
-    public void A_partition_without_a_commit_counts_for_all_but_the_lag()
+    public void A_partition_without_a_commit_counts_for_the_trend_but_not_for_lag_or_time_behind()
     {
         var done = new PartitionLag(new("orders", 0), 100, 100, Member);
         var unread = Lag.Partitions[2] with { Unread = new(3, Expired: 3, 600_000, false) };
@@ -123,11 +123,52 @@ public class GroupOutputTests
         var report = new GroupReport(Lag with { Partitions = [done, unread] }, outlook, 2, []);
 
         Assert.Equal((0, 4, 0), (report.Lag.Total, report.Standing.Uncommitted, report.Standing.Expired));
-        Assert.Equal(("stuck", 600_000), (report.Standing.Label, report.Standing.BehindMs));
+        Assert.Equal(("stuck", 0, null), (report.Standing.Label, report.Standing.BehindMs, unread.BehindMs));
         Assert.Equal(
             "The group has committed no offset in orders-2, although client app on 10.0.0.1 has that partition. "
                 + "Its log has 4 records, and new ones have waited 95 s.",
             Assert.Single(report.Findings).Reason);
+    }
+
+    [Theory]
+    [InlineData("PreparingRebalance", "Trend: stuck, 42 unread without a commit.", 1)]
+    [InlineData("Stable", "", 0)]
+    public void A_rebalance_does_not_hide_a_partition_without_a_commit(string state, string verdict, int findingsCount)
+    {
+        var outlook = new GroupOutlook(LagTrend.Stalled) { WorstPartition = new("orders", 2), UncommittedRecords = 42 };
+        var lag = new GroupLag(Lag.Group with { State = state }, [new(new("orders", 0), 100, 100, null)]);
+        var report = new GroupReport(lag, outlook, 2, []);
+        var shown = new StringWriter();
+
+        GroupOutput.Describe(report, GroupView.Lag, isJson: false, shown);
+
+        Assert.Equal(findingsCount == 0 ? "caught up" : "stuck", report.Standing.Label);
+        Assert.Equal(verdict, $"{shown}".Split('\n').FirstOrDefault(line => line.StartsWith('T'), "").TrimEnd());
+        Assert.Equal(findingsCount, report.Findings.Count(one => one.Reason.Contains("no offset in orders-2.")));
+    }
+
+    [Fact]
+    public void A_share_group_is_never_said_to_lack_a_commit()
+    {
+        var unstarted = Lag.Partitions[2] with { IsShared = true };
+        var lag = new GroupLag(Lag.Group with { Type = "share" }, [unstarted]);
+
+        var report = new GroupReport(lag, new(LagTrend.Steady), 2, []);
+
+        Assert.Equal((null, 0, null), (unstarted.Uncommitted, report.Standing.Uncommitted, report.Standing.Detail));
+        Assert.Empty(report.Findings);
+    }
+
+    [Theory]
+    [InlineData(0, "worst in orders-0", 0)]
+    [InlineData(2, "7 unread without a commit", 1)]
+    public void A_missing_commit_is_blamed_only_in_the_worst_partition(int worst, string detail, int findingsCount)
+    {
+        var told = new GroupOutlook(LagTrend.Steady) { WorstPartition = new("orders", worst), UncommittedRecords = 7 };
+
+        var report = new GroupReport(Lag with { Partitions = [Lag.Partitions[0], Lag.Partitions[2]] }, told, 2, []);
+
+        Assert.Equal((detail, findingsCount), (report.Standing.Detail, report.Findings.Count()));
     }
 
     [Theory]
