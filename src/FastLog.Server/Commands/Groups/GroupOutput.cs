@@ -140,7 +140,7 @@ internal static class GroupOutput
         {
             to.WriteLine($"The oldest unread record is {Age.Show(behindMs)} old: {TrendOf(standing)}.");
         }
-        else if (document.Standing is { Uncommitted: > 0 } waiting)
+        else if (document is { Lag: null or 0, Standing: { Uncommitted: > 0 } waiting })
         {
             to.WriteLine($"Trend: {TrendOf(waiting)}.");
         }
