@@ -177,7 +177,7 @@ internal sealed class PartitionCourse
         var caughtUpInMs =
             trend == Trend.CatchingUp ? TimeLeftMs(Math.Min(_window.Last.Lag, reading.Lag), -growth / 1000) : null;
         // Retention goes by timestamps, so this forecast does too.
-        double? agingPerMs = trend switch
+        var agingPerMs = trend switch
         {
             Trend.Stalled => 1,
             Trend.CatchingUp or Trend.FallingBehind =>
