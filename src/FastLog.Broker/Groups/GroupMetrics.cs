@@ -56,7 +56,7 @@ internal static class GroupMetrics
             "Consumer lag in time: the age of a group's oldest unread record; 0 when there is none.");
         meter.CreateObservableGauge(
             "fastlog.group.lag.growth.per.second",
-            () => figures.OutlookByGroup(outlook => outlook.Trend == Trend.Unknown ? null : outlook.Growth),
+            () => figures.OutlookByGroup(outlook => HasGrowth(outlook) ? outlook.Growth : null),
             null,
             "Records a second by which a group falls behind; negative while it catches up.");
         meter.CreateObservableGauge(
@@ -76,4 +76,8 @@ internal static class GroupMetrics
             "Records in partitions that a group's members hold without a committed offset; they are not in its lag.");
         return figures;
     }
+
+    // A group that is only moments behind has this metric from the first scrape on, even before it has a trend.
+    public static bool HasGrowth(Outlook outlook) =>
+        outlook.Trend != Trend.Unknown || outlook.BehindMs <= PartitionCourse.LateMsMin;
 }

@@ -9,7 +9,7 @@ internal sealed class PartitionCourse
 {
     // A reader keeps up if each commit covers what the log had this long before, or a part of its usual pause before:
     // a checkpoint is committed when it is complete, and those that are seldom take long.
-    private const long LateMsMin = 15_000;
+    public const long LateMsMin = 15_000;
     private const long LatePartsOfPause = 3;
 
     private const long PatienceInPauses = 2;
