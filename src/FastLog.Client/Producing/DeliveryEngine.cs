@@ -325,6 +325,9 @@ internal sealed class DeliveryEngine : IAsyncDisposable
     private void GiveUp(bool all, KafkaException why)
     {
         long now = Time.GetTimestamp();
+
+        // All are taken before the first is reported, or a record that is sent in response would fail along with them.
+        List<(ProducerBatch Batch, string Text)>? givenUp = null;
         foreach (PartitionQueue partition in Volatile.Read(ref _partitions))
         {
             while (partition.TakeExpired(now, all) is { } batch)
@@ -332,8 +335,13 @@ internal sealed class DeliveryEngine : IAsyncDisposable
                 string text = partition.LastRefusal is { } refusal
                     ? $"{why.Message}; the last answer was {refusal.ErrorCode.Name()}: {refusal.Message}"
                     : why.Message;
-                Report(batch, why.ErrorCode, text, -1, -1);
+                (givenUp ??= []).Add((batch, text));
             }
+        }
+
+        foreach ((ProducerBatch batch, string text) in givenUp ?? [])
+        {
+            Report(batch, why.ErrorCode, text, -1, -1);
         }
     }
 }
