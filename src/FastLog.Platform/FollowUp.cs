@@ -41,12 +41,16 @@ public readonly ref struct FollowUp : IDisposable
     internal static FollowUp OfferForWoken() =>
         NodeEnvironment.Current.IsOnPool ? default : new(_woken ??= new(WokenCountMax));
 
+    /// <summary>Has work done when this thread's offer ends, however many pieces it has taken. It suits a message that
+    /// tells of all that the thread has done, of which there are few.</summary>
+    internal static void QueueBrief(IThreadPoolWorkItem work) => TakeOrQueue(_answers, work, isBrief: true);
+
     /// <summary>Has a request that waited served soon, but never inside this call.</summary>
     internal static void QueueWoken(IThreadPoolWorkItem request) => TakeOrQueue(_woken, request);
 
-    private static void TakeOrQueue(TakenWork? taken, IThreadPoolWorkItem work)
+    private static void TakeOrQueue(TakenWork? taken, IThreadPoolWorkItem work, bool isBrief = false)
     {
-        if (taken?.TryAdd(work) != true)
+        if (taken?.TryAdd(work, isBrief) != true)
         {
             NodeEnvironment.Current.Queue(work);
         }
@@ -55,23 +59,25 @@ public readonly ref struct FollowUp : IDisposable
     private sealed class TakenWork(int countMax)
     {
         private readonly Queue<IThreadPoolWorkItem> _pieces = new(countMax);
+        private int _count;
 
         public bool IsOpen { get; set; }
 
-        public bool TryAdd(IThreadPoolWorkItem work)
+        public bool TryAdd(IThreadPoolWorkItem work, bool isBrief)
         {
-            if (!IsOpen || _pieces.Count == countMax)
+            if (!IsOpen || (_count == countMax && !isBrief))
             {
                 return false;
             }
 
+            _count += isBrief ? 0 : 1;
             _pieces.Enqueue(work);
             return true;
         }
 
         public void Close()
         {
-            IsOpen = false;
+            (IsOpen, _count) = (false, 0);
             while (_pieces.TryDequeue(out var work))
             {
                 // The work may serve any partition, so it must not wait even for this thread's own disk.

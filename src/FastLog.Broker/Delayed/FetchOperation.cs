@@ -44,6 +44,8 @@ internal sealed class FetchOperation(
     private long _waitLeftMs;
     private ColdReads? _cold;
     private Action? _wake;
+    private FetchLine? _line;
+    private TimeSpan _arrivedAt;
 
     /// <summary>What is read; without a session the handler fills it in before <see cref="Start"/>.</summary>
     public FetchReads Reads => _reads;
@@ -55,10 +57,14 @@ internal sealed class FetchOperation(
     // No record wakes the consumer of a replica that is left behind, so a long wait ends early.
     private bool MayWaitInVain => !_limits.IsFollower && _limits.Rivals?.Invoke() is { } found && found != Rivals.None;
 
-    /// <summary>Begins a new life for one request.</summary>
-    public void Begin(in RequestContext context, in FetchContext session, in FetchLimits limits)
+    // The follower's wait runs while its fetch stands in line, because the leader expects it back by then.
+    private TimeSpan TimeInLine => _line is null ? TimeSpan.Zero : wheel.Elapsed - _arrivedAt;
+
+    /// <summary>Begins a new life for one request. A fetch that has a line is started by that.</summary>
+    public void Begin(in RequestContext context, in FetchContext session, in FetchLimits limits, FetchLine? line = null)
     {
         BeginLife();
+        (_line, _arrivedAt) = (line, line is null ? default : wheel.Elapsed);
         _context = context;
         _session = session;
         _limits = limits;
@@ -90,12 +96,21 @@ internal sealed class FetchOperation(
         }
 
         _reads.Check(_context, _limits);
-        if (_limits.IsFollower)
+        if (_limits.IsFollower && _session.Session is not { Streams: true })
         {
-            TellLeaders();
+            // The high watermark may move, and a producer get its answer.
+            using var answer = FollowUp.Offer();
+            _reads.TellLeaders(replicas, _limits);
         }
 
         Run();
+    }
+
+    /// <summary>Ends the wait for records, also before it has begun. Only for a fetch that stands in a line.</summary>
+    public void CutShort()
+    {
+        Hold();
+        Wake(expired: true);
     }
 
     void IThreadPoolWorkItem.Execute()
@@ -131,22 +146,8 @@ internal sealed class FetchOperation(
     {
         _context = default;
         _session = default;
-        _cold = null;
+        (_cold, _line) = (null, null);
         pool.Return(this);
-    }
-
-    private void TellLeaders()
-    {
-        // The high watermark may move, and a producer get its answer.
-        using var answer = FollowUp.Offer();
-        _reads.TellLeaders(replicas, _limits);
-        if (_session.Session is { } session)
-        {
-            lock (session)
-            {
-                session.OnLeadersTold(_reads, _limits, replicas);
-            }
-        }
     }
 
     private void Run()
@@ -167,7 +168,8 @@ internal sealed class FetchOperation(
 #pragma warning restore CA1031
 
         End();
-        responses.Send(_context, _session, _reads, _limits);
+        responses.Send(_context, _session, _reads, _limits, TimeInLine);
+        _line?.OnAnswered();
         Release();
     }
 
@@ -253,6 +255,16 @@ internal sealed class FetchOperation(
                 Release();
                 return false;
             }
+
+            if (read.AwaitsHighWatermark(_limits.IsFollower) && !read.IsPassedOver)
+            {
+                Hold();
+                if (!read.Partition.TryWaitForHighWatermark(this, read.ToldHighWatermark + 1))
+                {
+                    Release();
+                    return false;
+                }
+            }
         }
 
         if (_session.Session is { } session)
@@ -290,6 +302,7 @@ internal sealed class FetchOperation(
         if (!_timed)
         {
             _timed = true;
+            _waitLeftMs = Math.Max(0, _waitLeftMs - (long)TimeInLine.TotalMilliseconds);
             _context.Response.MarkWaiting();
             Hold();
             ScheduleNext();
@@ -359,6 +372,7 @@ internal sealed class FetchOperation(
         End();
         _reads.ReleaseLeases();
         _context.Response.CloseConnection($"Fetch failed: {reason}");
+        _line?.OnAnswered();
         Release();
     }
 

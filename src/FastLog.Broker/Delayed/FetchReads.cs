@@ -65,7 +65,13 @@ internal sealed class FetchReads
             Array.Resize(ref _reads, _count * 2);
         }
 
-        _reads[_count++] = new PartitionRead { Target = target, InSession = inSession };
+        _reads[_count++] = new PartitionRead
+        {
+            Target = target,
+            InSession = inSession,
+            Refusal = inSession?.Refusal ?? ErrorCode.None,
+            ToldHighWatermark = inSession?.HighWatermark ?? long.MaxValue,
+        };
     }
 
     /// <summary>Notes which of the newly added partitions the sender may not read: a follower all or none, a consumer
@@ -124,12 +130,16 @@ internal sealed class FetchReads
     {
         for (var i = 0; i < _count; i++)
         {
-            TellLeader(ref _reads[i], replicas, limits);
+            TellLeader(ref _reads[i], replicas, limits, sentOffset: _reads[i].Target.FetchOffset);
         }
     }
 
     /// <summary>Tells one partition's leader, if the follower knows its epoch and their logs agree.</summary>
-    public static void TellLeader(ref PartitionRead read, ReplicaRegistry replicas, in FetchLimits limits)
+    /// <param name="read">What the follower has asked for; gets the leader's refusal.</param>
+    /// <param name="replicas">Where the partitions are.</param>
+    /// <param name="limits">Those of the fetch.</param>
+    /// <param name="sentOffset">Where the next answer begins. It says nothing about the follower's disk.</param>
+    public static void TellLeader(ref PartitionRead read, ReplicaRegistry replicas, in FetchLimits limits, long sentOffset)
     {
         Locate(ref read, replicas, limits);
         if (read.Error != ErrorCode.None || read.Partition is not { } partition)
@@ -149,7 +159,7 @@ internal sealed class FetchReads
             var fetch = new FollowerFetch(
                 limits.FollowerId, limits.FollowerEpoch, durableEnd, target.LogStartOffset, target.CleanedOffset)
             {
-                FetchOffset = target.FetchOffset,
+                FetchOffset = sentOffset,
                 WaitMsMax = limits.MaxWaitMs,
             };
             read.Refusal = partition.OnFollowerFetch(fetch);
@@ -158,8 +168,8 @@ internal sealed class FetchReads
 
     /// <summary>
     /// Reads every partition anew within the limits. True when the answer need not wait: enough bytes, or news that the
-    /// client must hear at once (an error, a diverging epoch), or more records than one read
-    /// gives, since it ends with its segment: more would come to no fetch that waited.
+    /// client must hear at once (an error, a diverging epoch, a high watermark for its consumers), or more records
+    /// than one read gives, since it ends with its segment: more would come to no fetch that waited.
     /// </summary>
     /// <param name="replicas">Where the partitions are.</param>
     /// <param name="limits">Those of the fetch.</param>
@@ -421,7 +431,8 @@ internal sealed class FetchReads
             }
 
             IsUrgent |= read.Error != ErrorCode.None || read.DivergingEpoch is not null || read.PreferredReplica >= 0
-                || read.State == ReadState.DoneLate;
+                || read.State == ReadState.DoneLate
+                || (read.HighWatermark > read.ToldHighWatermark && read.AwaitsHighWatermark(isFollower));
             // Offsets without records are no news: a client that does not move on for them would ask without a pause.
             if (!read.Records.IsWithoutRecords)
             {

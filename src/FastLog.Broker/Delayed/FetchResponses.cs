@@ -22,10 +22,17 @@ internal sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCach
     private readonly ObjectPool<FetchResponse> _messages = ObjectPools.Of(() => new FetchResponse(), keptMax: 1024);
 
     /// <summary>Encodes and completes the answer. The reads' leases pass to the response.</summary>
-    public void Send(in RequestContext context, in FetchContext session, FetchReads reads, in FetchLimits limits)
+    /// <param name="context">The request.</param>
+    /// <param name="session">Its session.</param>
+    /// <param name="reads">What was read.</param>
+    /// <param name="limits">Those of the fetch.</param>
+    /// <param name="waited">For a follower that streams, how long ago its fetch arrived.</param>
+    public void Send(
+        in RequestContext context, in FetchContext session, FetchReads reads, in FetchLimits limits, TimeSpan waited = default)
     {
         var response = _messages.Get();
         response.Reset();
+        response.WaitedMicros = (long)waited.TotalMicroseconds;
         if (context.Quotas?.TryFetch(context, reads.RecordsBytes) is > 0 and var waitMs)
         {
             response.ThrottleTimeMs = waitMs;
@@ -68,7 +75,7 @@ internal sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCach
         }
 
         response.SessionId = live.Id;
-        response.TakesSyncReports = live.Privileged;
+        response.Streams = live.Streams;
         // A pipelined request may already change the session's partitions.
         lock (live)
         {
@@ -121,6 +128,12 @@ internal sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCach
             ref readonly var read = ref all[i];
             if (read.InSession is { } known)
             {
+                if (FetchSession.IsOutdated(known, read.Target))
+                {
+                    reads.TakeRecords(i).Release();
+                    continue;
+                }
+
                 var changed = session.Session!.Report(known, NewsOf(read));
                 session.Session.RestIfIdle(reads, read);
                 if (session.Incremental && !changed)
@@ -137,11 +150,26 @@ internal sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCach
             }
 
             Fill(topic.Partitions.Add(), read, version);
+            if (read.Target.StreamNumber != 0)
+            {
+                GoOnStreaming(topic.Partitions[^1], read);
+            }
+
             topic.Partitions[^1].Records = TakeRecords(reads, i);
             isLedElsewhere |= LeaderHints.Helps(read.Error);
         }
 
         return isLedElsewhere;
+    }
+
+    private static void GoOnStreaming(FetchResponse.PartitionData partition, in PartitionRead read)
+    {
+        partition.StreamNumber = read.Target.StreamNumber;
+        (partition.StreamStartOffset, partition.StreamEndOffset) = (read.Target.FetchOffset, read.NextOffset);
+        if (read.Records.SizeInBytes > 0)
+        {
+            read.InSession!.OnSent(read.NextOffset, read.Partition!.Log.EpochOf(read.NextOffset - 1));
+        }
     }
 
     private static PartitionNews NewsOf(in PartitionRead read) => new(

@@ -12,6 +12,9 @@ internal struct PartitionRead
     public Partition? Partition;
     public ErrorCode Error;
     public long HighWatermark;
+
+    /// <summary>The high watermark that the fetcher knows; the largest number where it has no session.</summary>
+    public long ToldHighWatermark;
     public long LastStableOffset;
     public long UpperBound;
     public long LogStartOffset;
@@ -38,8 +41,16 @@ internal struct PartitionRead
     public readonly bool IsPassedOver => State is ReadState.Late or ReadState.Hanging or ReadState.Deferred;
 
     /// <summary>Whether the partition has records after those that were read.</summary>
-    public readonly bool HasMore =>
-        Error == ErrorCode.None && (Records.SizeInBytes > 0 ? Records.NextOffset : Target.FetchOffset) < UpperBound;
+    public readonly bool HasMore => Error == ErrorCode.None && NextOffset < UpperBound;
+
+    /// <summary>Where the next read goes on.</summary>
+    public readonly long NextOffset => Records.SizeInBytes > 0 ? Records.NextOffset : Target.FetchOffset;
+
+    /// <summary>Whether consumers may wait at this follower for records that it has, until it hears that they are
+    /// committed.</summary>
+    public readonly bool AwaitsHighWatermark(bool isFollower) =>
+        isFollower && Error == ErrorCode.None && ToldHighWatermark < Target.FetchOffset
+        && Partition!.Followers is { AreReadable: true };
 
     /// <summary>Waits for what the last read lacked; false when that has come already.</summary>
     public readonly bool TryWait(IOffsetWaiter waiter, ReadIsolation isolation) =>

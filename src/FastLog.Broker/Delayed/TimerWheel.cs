@@ -41,6 +41,9 @@ public sealed class TimerWheel : IDisposable
     /// <summary>Whether the broker stops: nobody should begin to wait for long.</summary>
     internal bool IsStopping => Volatile.Read(ref _isStopping);
 
+    /// <summary>The time since the wheel was made, finer than its ticks.</summary>
+    internal TimeSpan Elapsed => _time.GetElapsedTime(_startTimestamp);
+
     /// <summary>Starts the thread that advances the wheel with the clock.</summary>
     public void Run()
     {

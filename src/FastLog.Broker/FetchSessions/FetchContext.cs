@@ -60,6 +60,7 @@ internal readonly record struct FetchContext(FetchSession? Session, bool Increme
 
         lock (session)
         {
+            session.Streams = request.Streams;
             Update(session, request, usesTopicIds);
             return new FetchContext(sessions.TryResize(session) ? session : null, false, ErrorCode.None);
         }
@@ -75,7 +76,7 @@ internal readonly record struct FetchContext(FetchSession? Session, bool Increme
 
         lock (session)
         {
-            if (session.NextEpoch != request.SessionEpoch)
+            if (session.NextEpoch != request.SessionEpoch || session.Streams != request.Streams)
             {
                 return new FetchContext(null, false, ErrorCode.InvalidFetchSessionEpoch);
             }
@@ -101,7 +102,8 @@ internal readonly record struct FetchContext(FetchSession? Session, bool Increme
                 return new FetchContext(null, false, ErrorCode.FetchSessionIdNotFound);
             }
 
-            if (session.Count > 0)
+            // A follower that streams may have fetches waiting, and asks for partitions again at any time.
+            if (session.Count > 0 || session.Streams)
             {
                 return new FetchContext(session, true, ErrorCode.None);
             }
@@ -118,7 +120,8 @@ internal readonly record struct FetchContext(FetchSession? Session, bool Increme
         {
             foreach (var partition in topic.Partitions)
             {
-                session.Upsert(TargetOf(topic, partition, usesTopicIds));
+                var streamNumber = session.Streams ? partition.StreamNumber : 0;
+                session.Upsert(TargetOf(topic, partition, usesTopicIds) with { StreamNumber = streamNumber });
             }
         }
     }

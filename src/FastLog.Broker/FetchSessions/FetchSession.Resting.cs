@@ -43,11 +43,7 @@ internal sealed partial class FetchSession
         }
 
         _reads = reads;
-        foreach (var known in _ready)
-        {
-            reads.Add(known.Request, known);
-        }
-
+        AddReady(reads);
         AddWoken(reads, sweeps);
     }
 
@@ -56,10 +52,18 @@ internal sealed partial class FetchSession
     /// <param name="expiredAtMs">The time, if its wait is up. It then sweeps if that is due.</param>
     public void GoOn(FetchReads reads, long? expiredAtMs)
     {
-        if (reads == _reads)
+        if (reads != _reads)
         {
-            AddWoken(reads, sweeps: expiredAtMs >= _sweepAtMs);
+            return;
         }
+
+        if (_isChanged && !reads.IsWithinPass)
+        {
+            reads.Clear();
+            AddReady(reads);
+        }
+
+        AddWoken(reads, sweeps: expiredAtMs >= _sweepAtMs);
     }
 
     /// <summary>Lets a partition rest if its fetcher was told all, and all is committed.</summary>
@@ -68,7 +72,7 @@ internal sealed partial class FetchSession
         var (known, offset) = (read.InSession!, read.Target.FetchOffset);
         var isIdle = read.Error == ErrorCode.None && offset == read.UpperBound && offset == read.HighWatermark
             && read.Target.DurableOffset < 0;
-        if (isIdle && reads == _reads && !_isClosed && known.Node.List == _ready && known.Request == read.Target
+        if (isIdle && reads == _reads && !_isClosed && known.Node.List == _ready && known.Target == read.Target
             && known.TryWatch(read.Partition!, Privileged ? ReadIsolation.Follower : ReadIsolation.ReadUncommitted))
         {
             known.MoveTo(_resting);
@@ -88,7 +92,7 @@ internal sealed partial class FetchSession
         {
             WakeFetch();
             _waiting = fetch;
-            if (_woken.Count > 0 || _isCutShort)
+            if (_woken.Count > 0 || _isChanged)
             {
                 WakeFetch();
             }
@@ -130,8 +134,17 @@ internal sealed partial class FetchSession
 
     private void WakeFetch()
     {
-        _waiting?.Wake(expired: _isCutShort);
+        _waiting?.Wake(expired: false);
         _waiting = null;
+    }
+
+    private void AddReady(FetchReads reads)
+    {
+        _isChanged = false;
+        foreach (var known in _ready)
+        {
+            reads.Add(known.Target, known);
+        }
     }
 
     private void AddWoken(FetchReads reads, bool sweeps)
@@ -141,7 +154,7 @@ internal sealed partial class FetchSession
             if (known.Node.List == _resting)
             {
                 known.MoveTo(_ready);
-                reads.Add(known.Request, known);
+                reads.Add(known.Target, known);
             }
         }
     }

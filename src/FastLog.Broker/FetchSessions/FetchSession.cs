@@ -10,7 +10,6 @@ internal sealed partial class FetchSession(int id, bool usesTopicIds, bool privi
 {
     private readonly Dictionary<(string? Topic, Guid TopicId, int Partition), SessionPartition> _byName = [];
     private readonly LinkedList<SessionPartition> _ready = new();
-    private int _epoch;
 
     /// <summary>Nonzero session id.</summary>
     public int Id { get; } = id;
@@ -20,6 +19,9 @@ internal sealed partial class FetchSession(int id, bool usesTopicIds, bool privi
 
     /// <summary>Followers keep their sessions when slots are short.</summary>
     public bool Privileged { get; } = privileged;
+
+    /// <summary>Whether each answer goes on where the one before it ended. The first fetch decides that.</summary>
+    public bool Streams { get; set; }
 
     /// <summary>Epoch that the next incremental request must carry.</summary>
     public int NextEpoch { get; private set; } = 1;
@@ -40,11 +42,7 @@ internal sealed partial class FetchSession(int id, bool usesTopicIds, bool privi
     public IReadOnlyCollection<SessionPartition> Ready => _ready;
 
     /// <summary>Moves to the next epoch: 1 to 2147483647, then 1 again.</summary>
-    public void AdvanceEpoch()
-    {
-        (_epoch, _told, _isCutShort) = (NextEpoch, null, false);
-        NextEpoch = NextEpoch == int.MaxValue ? 1 : NextEpoch + 1;
-    }
+    public void AdvanceEpoch() => NextEpoch = NextEpoch == int.MaxValue ? 1 : NextEpoch + 1;
 
     /// <summary>Adds a partition, or takes over what the request says about a known one.</summary>
     public void Upsert(in FetchTarget target)
@@ -55,12 +53,14 @@ internal sealed partial class FetchSession(int id, bool usesTopicIds, bool privi
             _byName.Add(key, known = new SessionPartition(this));
         }
 
-        if (Privileged && known.Request.CurrentLeaderEpoch != target.CurrentLeaderEpoch)
+        var isNewStream = known.Request.StreamNumber != target.StreamNumber;
+        if (isNewStream || (Privileged && known.Request.CurrentLeaderEpoch != target.CurrentLeaderEpoch))
         {
-            // A follower drops the answers of an epoch that is over.
-            known.HighWatermark = -1;
+            // A follower drops the answers of a stream or an epoch that is over.
+            known.BeginAgain();
         }
 
+        _isChanged |= Streams && (isNewStream || known.Node.List != _ready);
         known.Request = target;
         if (known.Node.List != _ready)
         {
@@ -75,6 +75,7 @@ internal sealed partial class FetchSession(int id, bool usesTopicIds, bool privi
         {
             known.MoveTo(null);
             known.StopWatching();
+            _isChanged |= Streams;
         }
     }
 
@@ -96,6 +97,10 @@ internal sealed partial class FetchSession(int id, bool usesTopicIds, bool privi
 
         return changed;
     }
+
+    /// <summary>Whether a read belongs to a stream that the follower has given up meanwhile.</summary>
+    public static bool IsOutdated(SessionPartition known, in FetchTarget read) =>
+        known.Request.StreamNumber != read.StreamNumber;
 
     private (string? Topic, Guid TopicId, int Partition) KeyOf(string? topic, Guid topicId, int partition) =>
         UsesTopicIds ? (null, topicId, partition) : (topic, Guid.Empty, partition);

@@ -11,6 +11,7 @@ namespace FastLog.Broker.FetchSessions;
 /// <param name="LogStartOffset">Start of a follower's log, -1 if none.</param>
 /// <param name="CleanedOffset">How far a follower has compacted its log, -1 if it does not say.</param>
 /// <param name="DurableOffset">How far a follower has synced its log, -1 if up to the fetch offset.</param>
+/// <param name="StreamNumber">Which stream of a follower it belongs to, 0 if none.</param>
 internal readonly record struct FetchTarget(
     string? Topic,
     Guid TopicId,
@@ -21,4 +22,5 @@ internal readonly record struct FetchTarget(
     int LastFetchedEpoch,
     long LogStartOffset = -1,
     long CleanedOffset = -1,
-    long DurableOffset = -1);
+    long DurableOffset = -1,
+    int StreamNumber = 0);

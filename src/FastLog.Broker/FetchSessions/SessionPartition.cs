@@ -8,6 +8,7 @@ internal sealed class SessionPartition : IOffsetWaiter
 {
     private readonly FetchSession _session;
     private volatile Partition? _watched;
+    private (long EndOffset, int Epoch)? _sent;
 
     public SessionPartition(FetchSession session) => (_session, Node) = (session, new(this));
 
@@ -17,11 +18,25 @@ internal sealed class SessionPartition : IOffsetWaiter
     /// <summary>What the fetcher last asked for.</summary>
     public FetchTarget Request { get; set; }
 
+    /// <summary>What is read next. In a stream, that is what the follower would ask for once it has all answers.
+    /// </summary>
+    public FetchTarget Target =>
+        _sent is { } sent ? Request with { FetchOffset = sent.EndOffset, LastFetchedEpoch = sent.Epoch } : Request;
+
+    /// <summary>Why the leader has refused the last request of a follower that streams.</summary>
+    public ErrorCode Refusal { get; set; }
+
     /// <summary>High watermark it was last told; -1 before the first response.</summary>
     public long HighWatermark { get; set; } = -1;
 
     /// <summary>Log start offset it was last told; -1 before the first response.</summary>
     public long LogStartOffset { get; set; } = -1;
+
+    /// <summary>The fetcher takes none of the answers so far.</summary>
+    public void BeginAgain() => (HighWatermark, _sent) = (-1, null);
+
+    /// <summary>An answer of the stream carries records up to an offset.</summary>
+    public void OnSent(long endOffset, int lastEpoch) => _sent = (endOffset, lastEpoch);
 
     /// <summary>Leaves its place for the end of a list.</summary>
     public void MoveTo(LinkedList<SessionPartition>? list)
@@ -40,7 +55,7 @@ internal sealed class SessionPartition : IOffsetWaiter
         }
 
         _watched = partition;
-        if (partition.TryWatch(this, isolation, Request.FetchOffset))
+        if (partition.TryWatch(this, isolation, Target.FetchOffset))
         {
             return true;
         }

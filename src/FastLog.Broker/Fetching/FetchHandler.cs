@@ -3,6 +3,7 @@ using FastLog.Broker.Delayed;
 using FastLog.Broker.FetchSessions;
 using FastLog.Broker.Requests;
 using FastLog.Broker.Topics;
+using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
@@ -26,6 +27,7 @@ internal sealed class FetchHandler : RequestHandler
     private const int FrameRecordsMaxBytes = 1 << 30;
 
     private readonly ReplicaRegistry _replicas;
+    private readonly TimerWheel _wheel;
     private readonly FetchSessionCache _sessions;
     private readonly OperationPool<FetchOperation> _operations;
     private readonly int _fetchMaxBytes;
@@ -40,6 +42,7 @@ internal sealed class FetchHandler : RequestHandler
         ReplicaRegistry replicas, TimerWheel wheel, FetchSessionCache sessions, int fetchMaxBytes, LeaderHints hints)
     {
         _replicas = replicas;
+        _wheel = wheel;
         _sessions = sessions;
         _fetchMaxBytes = Math.Min(fetchMaxBytes, FrameRecordsMaxBytes);
         var responses = new FetchResponses(hints, sessions);
@@ -47,6 +50,8 @@ internal sealed class FetchHandler : RequestHandler
     }
 
     public override ApiKey ApiKey => ApiKey.Fetch;
+
+    public override RequestStream? Stream => RequestStreams.Fetches;
 
     /// <summary>See <see cref="FetchLimits.Rivals"/>.</summary>
     public required Func<Rivals> Rivals { get; init; }
@@ -61,6 +66,10 @@ internal sealed class FetchHandler : RequestHandler
     {
         var request = context.State.Fetch;
         request.Decode(ref body, context.Version);
+        var hasState = context.Version >= ReplicaStateVersionMin;
+        var replicaId = hasState ? request.ReplicaState.ReplicaId : request.ReplicaId;
+        var isFollower = replicaId > ConsumerReplicaId && !request.IsForCopy;
+        var line = FindLine(context, request, isFollower);
         if (request.IsForCopy)
         {
             // The connection's next fetch is decoded into the same object.
@@ -68,21 +77,12 @@ internal sealed class FetchHandler : RequestHandler
             return;
         }
 
-        var hasState = context.Version >= ReplicaStateVersionMin;
-        var replicaId = hasState ? request.ReplicaState.ReplicaId : request.ReplicaId;
-        var isFollower = replicaId > ConsumerReplicaId;
         if (isFollower)
         {
             context.Response.MarkFollower();
         }
 
         var asker = isFollower ? context.WithoutQuota() : context;
-        if (request.SyncReport != 0)
-        {
-            TakeReport(asker, request, replicaId);
-            return;
-        }
-
         var session = FetchContext.For(request, context.Version, _sessions, isFollower);
         var limits = new FetchLimits(
             request.MinBytes,
@@ -96,14 +96,33 @@ internal sealed class FetchHandler : RequestHandler
             Rivals: Rivals,
             Access: context.Access);
 
+        line?.OnRequest(session.Session);
+        if (session.Session is { Streams: true } streamed)
+        {
+            TellLeaders(streamed, limits);
+        }
+
+        if (request.IsReport)
+        {
+            context.Response.CompleteWithoutResponse();
+            return;
+        }
+
         var operation = _operations.Rent();
-        operation.Begin(asker, session, limits);
+        operation.Begin(asker, session, limits, line);
         if (session is { Session: null, Error: ErrorCode.None })
         {
             AddTargets(operation.Reads, request, usesTopicIds: context.Version >= 13);
         }
 
-        operation.Start();
+        if (line is null)
+        {
+            operation.Start();
+            return;
+        }
+
+        context.Response.MarkWaiting();
+        line.Add(operation);
     }
 
     private static void AddTargets(FetchReads reads, FetchRequest request, bool usesTopicIds)
@@ -117,20 +136,34 @@ internal sealed class FetchHandler : RequestHandler
         }
     }
 
-    private void TakeReport(in RequestContext context, FetchRequest report, int followerId)
+    /// <summary>Lets only a node stream, and only on a connection that it uses for no other kind of fetch.</summary>
+    /// <returns>The line that the request joins; null for an ordinary fetch.</returns>
+    private static FetchLine? FindLine(in RequestContext context, FetchRequest request, bool isFollower)
     {
-        var refusal = context.CheckCluster();
-        if (refusal == ErrorCode.None && _sessions.Find(report.SessionId) is { } session)
+        request.Streams = request.Streams && isFollower && context.CheckCluster() == ErrorCode.None;
+        if (request.Streams)
         {
-            // The high watermark may move, and a producer get its answer.
-            using var answer = FollowUp.Offer();
-            lock (session)
-            {
-                session.OnReport(followerId, report.SessionEpoch, (SyncReport)report.SyncReport, _replicas);
-            }
+            var line = context.State.FetchLine ??= new FetchLine();
+            return line.IsFull ? throw new ProtocolException("a follower has too many fetches waiting") : line;
         }
 
-        context.Respond(new FetchResponse { ErrorCode = refusal });
+        if (request.IsReport || context.State.FetchLine is { IsEmpty: false })
+        {
+            throw new ProtocolException("only a follower that streams may send reports or have several fetches waiting");
+        }
+
+        context.Response.HoldFollowing();
+        return null;
+    }
+
+    private void TellLeaders(FetchSession session, in FetchLimits limits)
+    {
+        // The high watermark may move, and a producer get its answer.
+        using var answer = FollowUp.Offer();
+        lock (session)
+        {
+            session.TellLeaders(_replicas, limits, _wheel.ElapsedMs());
+        }
     }
 
     private int FetchBytesMax(in RequestContext context, int wantedBytes)

@@ -98,6 +98,9 @@ internal sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princ
     /// <summary>What disks read for its fetches; null while it has sent none.</summary>
     public ColdReads? ColdReads { get; set; }
 
+    /// <summary>The waiting fetches of a follower that streams; null for anybody else.</summary>
+    public FetchLine? FetchLine { get; set; }
+
     /// <summary>The offset commit being handled; valid until its handler returns.</summary>
     public OffsetCommitRequest OffsetCommit { get; set; } = new();
 

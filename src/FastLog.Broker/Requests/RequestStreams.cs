@@ -3,15 +3,17 @@ using FastLog.Network;
 namespace FastLog.Broker.Requests;
 
 /// <summary>Which requests of one connection may overlap, and why no client can tell that they did.</summary>
-/// <remarks>
-/// Fetches have no stream: a fetch that waits reads again later. If the request behind it were answered earlier, the
-/// first answer would tell of a later high watermark than the second.
-/// </remarks>
 internal static class RequestStreams
 {
     /// <summary>Batches take their places in their partitions before the handler returns; only the waits for the disk
     /// overlap.</summary>
     public static RequestStream Produces { get; } = new();
+
+    /// <summary>
+    /// The requests of a follower that streams. Any other fetch holds up the requests behind it, because it reads again
+    /// after a wait, and would then tell of a later high watermark than they do.
+    /// </summary>
+    public static RequestStream Fetches { get; } = new() { IsWaitedFor = true };
 
     /// <summary>
     /// What members ask of their groups. Each request has its place in its shard before the handler returns.

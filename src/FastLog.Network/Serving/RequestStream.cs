@@ -4,4 +4,9 @@ namespace FastLog.Network;
 /// A name for requests of one connection that may overlap: a request starts when all before it are finished, except for
 /// those of its own stream. Requests may share a stream if no client can tell whether they overlapped.
 /// </summary>
-public sealed class RequestStream;
+public sealed class RequestStream
+{
+    /// <summary>Whether the requests of other connections may wait for these, so that a short one has to be taken even
+    /// while those fill the memory.</summary>
+    internal bool IsWaitedFor { get; init; }
+}

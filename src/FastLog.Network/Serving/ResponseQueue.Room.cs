@@ -23,6 +23,18 @@ internal sealed partial class ResponseQueue
         }
     }
 
+    /// <summary>Whether a request has arrived that starts only when those before it are finished.</summary>
+    public bool IsWaitingForTurn
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _readerWait == ReaderWait.Turn;
+            }
+        }
+    }
+
     private bool IsFull => _count >= options.ConnectionPendingResponsesMax || _bytes >= _bytesMax;
 
     /// <summary>Asks whether the first bytes of a long request may be taken in.</summary>
@@ -79,8 +91,9 @@ internal sealed partial class ResponseQueue
     }
 
     // Produces that fill the bound may wait for a follower's fetch, and members must not miss their heartbeats.
-    private bool IsShort(RequestStream? stream, long bytes) =>
-        _count == 0 && bytes <= (stream is null ? PinnedBlockPool.MediumBytes : PinnedBlockPool.SmallBytes);
+    private bool IsShort(RequestStream? stream, long bytes) => stream is { IsWaitedFor: true }
+        ? (_count == 0 || _unfinished > 0) && bytes <= PinnedBlockPool.MediumBytes
+        : _count == 0 && bytes <= (stream is null ? PinnedBlockPool.MediumBytes : PinnedBlockPool.SmallBytes);
 
     private Admission ChargeIfRoom(long bytes, bool isShort)
     {

@@ -24,9 +24,6 @@ internal sealed partial class AnswerWriter
     /// <summary>Completes when all that was deferred so far is done. It never fails.</summary>
     public Task DeferredEnd { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Completes when <see cref="ReleaseFinished"/> has something to release; null if none is held.</summary>
-    public Task? NextRelease => _deferred.TryPeek(out var first) ? first.End : null;
-
     public static (long Offset, int Epoch) EndOf(IFollower follower) =>
         (follower.Replica.Log.LogEndOffset, follower.Replica.Log.LatestEpoch);
 
@@ -94,6 +91,13 @@ internal sealed partial class AnswerWriter
         // The fetcher waits for the earlier sync, and that would wait for a roll of one of its logs.
         DeferredEnd = RunAfterAsync(Task.WhenAll(DeferredEnd, _earlierSync), follower, kind, work);
         _deferred.Enqueue((follower, sizeInBytes, DeferredEnd));
+        _ = TellAfterAsync(DeferredEnd);
+    }
+
+    private async Task TellAfterAsync(Task end)
+    {
+        await end.ConfigureAwait(false);
+        onReleased();
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "Whatever goes wrong, the partition asks for the same again.")]

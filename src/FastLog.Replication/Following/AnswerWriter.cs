@@ -12,7 +12,10 @@ namespace FastLog.Replication;
 /// commit, however many partitions it has.
 /// <para>Only the fetcher's loop calls this, with one answer at a time.</para>
 /// </summary>
-internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor disk) : IDiskWork
+/// <param name="owner">The broker's fetchers.</param>
+/// <param name="disk">The disk of the logs.</param>
+/// <param name="onReleased">Called when a partition's deferred work is done.</param>
+internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor disk, Action onReleased) : IDiskWork
 {
     // An answer for thousands of logs queues again after so long: it must not pass for a disk that hangs.
     private const int TurnMsMax = 50;
@@ -25,7 +28,7 @@ internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor d
     private TaskCompletionSource? _turn;
     private Exception? _failure;
     private long _fetchedBytes;
-    private (long Bytes, int Count, bool HasFault) _appends;
+    private (long Bytes, int Count) _appends;
 
     // The first part's records, if they were checked before memory turned them down.
     private BatchAdmission? _admission;
@@ -39,12 +42,12 @@ internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor d
     /// <summary>The partitions whose offsets the last answer refused.</summary>
     public List<IFollower> OutOfRange { get; } = [];
 
-    /// <summary>
-    /// Whether a report of the last answer's sync pays. Fetching ahead makes more rounds, and each costs something for
-    /// every partition in it. A replica with a fault is not fetched ahead for, so no report would tell of it.
-    /// </summary>
-    public bool IsWorthReport =>
-        !_appends.HasFault && _appends.Bytes / Math.Max(1, _appends.Count) >= _context.Options.FetchAheadBytesMin;
+    /// <summary>The bytes that the last answer has appended.</summary>
+    public long AppendedBytes => _appends.Bytes;
+
+    /// <summary>Whether the last answer was so large that the next one should travel during its sync. Each further
+    /// answer costs something for every partition in it.</summary>
+    public bool WasLarge => _appends.Count > 0 && _appends.Bytes / _appends.Count >= _context.Options.FetchAheadBytesMin;
 
     /// <summary>Completes when the answer's frame is free. The caller may go on upon a thread of the disk.</summary>
     /// <param name="response">The answer.</param>
@@ -115,15 +118,14 @@ internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor d
         {
             foreach (var data in topic.Partitions)
             {
-                if (session.Find(topic.TopicId, data.PartitionIndex) is not var (follower, ask))
+                if (session.Take(topic.TopicId, data) is not var (follower, ask))
                 {
                     continue;
                 }
 
-                session.Wake(follower);
-                if (follower.Replica.Log.Disk != disk)
+                if (follower.Replica.Log.Disk != disk || Holds(follower))
                 {
-                    // A fetcher of the log's new disk will ask for the same again.
+                    // It is asked for again: by a fetcher of the log's new disk, or after the deferred work.
                     continue;
                 }
 
@@ -194,7 +196,6 @@ internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor d
 
             _appends.Bytes += sizeInBytes;
             _appends.Count++;
-            _appends.HasFault |= _context.Ailments.Find(follower.Replica.Image, _context.NodeId) is not null;
         }
     }
 

@@ -6,8 +6,7 @@ namespace FastLog.Replication;
 
 /// <summary>
 /// Waits until what one answer brought for many partitions is on the disk, or its partition has failed. Whoever waits
-/// goes on upon the thread that committed last, so that the leader hears at once: it is to be quick and not to wait for
-/// a disk.
+/// goes on upon the thread that committed last: it is to be quick and not to wait for a disk.
 /// </summary>
 /// <param name="background">Tells whoever waits.</param>
 internal sealed class CommitBarrier(BackgroundWork background) : IOffsetWaiter

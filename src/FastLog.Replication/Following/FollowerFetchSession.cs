@@ -7,7 +7,9 @@ namespace FastLog.Replication;
 /// The incremental session of one fetcher (KIP-227): tells the leader only what it does not know yet. A round is
 /// <see cref="Begin"/>, <see cref="Add"/> for each partition, <see cref="End"/>, then <see cref="OnResponse"/>.
 /// </summary>
-internal sealed class FollowerFetchSession
+/// <param name="offersStreaming">Whether the leader is asked to stream. One that does is sent further requests before
+/// it has answered, and each partition's answers form a <see cref="PartitionStream"/>.</param>
+internal sealed class FollowerFetchSession(bool offersStreaming)
 {
     private readonly Dictionary<(Guid TopicId, int Index), Entry> _entries = [];
     private readonly Dictionary<IFollower, Entry> _resting = [];
@@ -16,6 +18,7 @@ internal sealed class FollowerFetchSession
     private int _id;
     private int _epoch;
     private int _round;
+    private int _streamNumber;
 
     /// <summary>Partitions that the round asks for.</summary>
     public int Count { get; private set; }
@@ -23,21 +26,32 @@ internal sealed class FollowerFetchSession
     /// <summary>All partitions of the round.</summary>
     public IEnumerable<IFollower> Followers => _entries.Values.Select(entry => entry.Follower);
 
-    /// <summary>Whether all below the offsets of the round is on the disk by now.</summary>
-    public bool IsSynced() =>
-        _entries.Values.All(static entry => entry.Ask.DurableOffset < 0 || entry.Follower.HasSynced(entry.Ask));
+    /// <summary>Whether the leader streams in this session.</summary>
+    public bool IsStreaming { get; private set; }
+
+    /// <summary>Whether the next request opens a session.</summary>
+    private bool IsOpening => _epoch == 0;
+
+    // An offer in each fetch would cost a leader that does not stream some bytes for each partition.
+    private bool NumbersStreams => IsStreaming || (IsOpening && offersStreaming);
+
+    /// <summary>Whether the leader goes on sending a partition from the end of its log.</summary>
+    public bool GoesOn(IFollower follower) =>
+        _entries.TryGetValue((follower.TopicId, follower.Replica.Index), out var entry)
+        && GoesOn(entry, follower, follower.Replica.Log.LogEndOffset);
 
     /// <summary>Begins a request.</summary>
     public void Begin(FetchRequest request)
     {
         request.SessionId = _id;
         request.SessionEpoch = _epoch;
+        request.Streams = NumbersStreams;
         request.Topics.Clear();
         request.ForgottenTopicsData.Clear();
         _topic = null;
         _round++;
         Count = 0;
-        if (_epoch == 0)
+        if (IsOpening)
         {
             WakeAll();
         }
@@ -59,9 +73,6 @@ internal sealed class FollowerFetchSession
 
     /// <summary>Ends the rest of all partitions.</summary>
     public void WakeAll() => _resting.Clear();
-
-    /// <summary>Ends the rest of one.</summary>
-    public void Wake(IFollower follower) => _resting.Remove(follower);
 
     /// <summary>Asks for a partition; those of one topic come one after the other.</summary>
     /// <param name="request">The round's request.</param>
@@ -86,7 +97,12 @@ internal sealed class FollowerFetchSession
             _resting[follower] = entry;
         }
 
-        if (isKnown && _epoch != 0 && ReferenceEquals(entry.Follower, follower) && entry.Ask == ask
+        if (NumbersStreams && !GoesOn(entry, follower, ask.Offset))
+        {
+            _streamNumber = _streamNumber == int.MaxValue ? 1 : _streamNumber + 1;
+            entry.Stream = new PartitionStream(_streamNumber, ask.Offset);
+        }
+        else if (isKnown && !IsOpening && ReferenceEquals(entry.Follower, follower) && entry.Ask == ask
             && entry.BytesMax == bytesMax)
         {
             return;
@@ -104,6 +120,7 @@ internal sealed class FollowerFetchSession
         partition.CurrentLeaderEpoch = ask.LeaderEpoch;
         partition.FetchOffset = ask.Offset;
         partition.DurableOffset = ask.DurableOffset;
+        partition.StreamNumber = NumbersStreams ? entry.Stream.Number : 0;
         partition.LastFetchedEpoch = ask.LastEpoch;
         partition.LogStartOffset = ask.LogStartOffset;
         partition.CleanedOffset = ask.CleanedOffset;
@@ -118,7 +135,7 @@ internal sealed class FollowerFetchSession
             return;
         }
 
-        if (Count == 0)
+        if (Count == 0 && !IsStreaming)
         {
             // Nothing is sent, so the leader would keep what it knows, and take old offsets for new ones with the next
             // request: that one begins a new session and ends this one.
@@ -138,7 +155,7 @@ internal sealed class FollowerFetchSession
         foreach (var key in _forgotten)
         {
             _entries.Remove(key);
-            if (_epoch != 0)
+            if (!IsOpening)
             {
                 var topic = request.ForgottenTopicsData.Add();
                 topic.TopicId = key.TopicId;
@@ -149,9 +166,39 @@ internal sealed class FollowerFetchSession
         _forgotten.Clear();
     }
 
-    /// <summary>What was asked for a partition of the response; null when nothing was.</summary>
-    public (IFollower Follower, FetchAsk Ask)? Find(Guid topicId, int index) =>
-        _entries.TryGetValue((topicId, index), out var entry) ? (entry.Follower, entry.Ask) : null;
+    /// <summary>The request has left. In a stream the next one may follow before its answer.</summary>
+    public void OnSent()
+    {
+        if (IsStreaming)
+        {
+            AdvanceEpoch();
+        }
+    }
+
+    /// <summary>What a partition of the response answers; null when it was not asked for, or is no longer wanted.
+    /// </summary>
+    public (IFollower Follower, FetchAsk Ask)? Take(Guid topicId, FetchResponse.PartitionData data)
+    {
+        if (!_entries.TryGetValue((topicId, data.PartitionIndex), out var entry))
+        {
+            return null;
+        }
+
+        _resting.Remove(entry.Follower);
+        if (!IsStreaming)
+        {
+            return (entry.Follower, entry.Ask);
+        }
+
+        if (!entry.Stream.Has(data.StreamNumber))
+        {
+            return null;
+        }
+
+        var isRefusal = data.ErrorCode != ErrorCode.None || data.DivergingEpoch.EndOffset >= 0;
+        entry.Stream = entry.Stream.After(data.StreamEndOffset, isRefusal);
+        return (entry.Follower, entry.Ask.From(data.StreamStartOffset));
+    }
 
     /// <summary>Follows what the response says of the session.</summary>
     public void OnResponse(FetchResponse response)
@@ -160,27 +207,34 @@ internal sealed class FollowerFetchSession
         {
             // Epoch 0 with an id ends the session that the leader may still have.
             _id = response.ErrorCode == ErrorCode.FetchSessionIdNotFound ? 0 : _id;
-            _epoch = 0;
+            (_epoch, IsStreaming) = (0, false);
         }
         else if (response.SessionId == 0)
         {
             Reset();
         }
-        else
+        else if (!IsStreaming)
         {
-            _id = response.SessionId;
-            _epoch = _epoch == int.MaxValue ? 1 : _epoch + 1;
+            (_id, IsStreaming) = (response.SessionId, NumbersStreams && response.Streams);
+            AdvanceEpoch();
         }
     }
 
     /// <summary>The connection is another one: begins anew.</summary>
-    public void Reset() => (_id, _epoch) = (0, 0);
+    public void Reset() => (_id, _epoch, IsStreaming) = (0, 0, false);
+
+    private void AdvanceEpoch() => _epoch = _epoch == int.MaxValue ? 1 : _epoch + 1;
+
+    private bool GoesOn(Entry entry, IFollower follower, long logEndOffset) =>
+        IsStreaming && ReferenceEquals(entry.Follower, follower) && entry.Stream.GoesOnAt(logEndOffset);
 
     private sealed class Entry
     {
         public required IFollower Follower { get; set; }
 
         public FetchAsk Ask { get; set; }
+
+        public PartitionStream Stream { get; set; }
 
         public int BytesMax { get; set; }
 

@@ -182,17 +182,6 @@ internal sealed partial class FollowerReplica : IFollowerRole, IFollower, ILogLi
         }
     }
 
-    /// <summary>Whether the log still ends as a fetch said, and all of it is on the disk by now.</summary>
-    public bool HasSynced(in FetchAsk asked)
-    {
-        using (_gate.Enter())
-        {
-            // The log of one that was stopped may have been cut and filled again by another leader.
-            return !_isStopped && !_gate.IsAtDisk && Log.IsUsable && Log.DurableEndOffset == asked.Offset
-                && Log.EpochOf(asked.Offset - 1) == asked.LastEpoch;
-        }
-    }
-
     public bool TryWaitForDurable(IOffsetWaiter waiter, long endOffset) =>
         Partition.TryWaitForDurable(waiter, endOffset);
 
@@ -299,6 +288,7 @@ internal sealed partial class FollowerReplica : IFollowerRole, IFollower, ILogLi
     {
         AdvanceHighWatermark();
         Partition.AdvanceDurableWaiters(Log.DurableEndOffset);
+        Fetcher?.OnNews();
     }
 
     public void OnFailed(PartitionLog log, Exception failure) => ((ILogListener)Partition).OnFailed(log, failure);

@@ -35,9 +35,6 @@ internal interface IFollower
     /// <inheritdoc cref="FollowerReplica.Next"/>
     FetchAsk? Next(long nowMs, ref long retryAtMs, bool isAhead = false);
 
-    /// <inheritdoc cref="FollowerReplica.HasSynced"/>
-    bool HasSynced(in FetchAsk asked) => false;
-
     /// <inheritdoc cref="Partition.TryWaitForDurable"/>
     bool TryWaitForDurable(IOffsetWaiter waiter, long endOffset);
 

@@ -11,7 +11,7 @@ internal interface ILeaderConnector
     Task<ILeaderConnection> ConnectAsync(int brokerId, CancellationToken cancellation);
 }
 
-/// <summary>A connection to a leader. One request at a time.</summary>
+/// <summary>A connection to a leader. Only one that streams takes several requests at a time.</summary>
 internal interface ILeaderConnection : IAsyncDisposable
 {
     /// <summary>Version of Fetch that both speak.</summary>
@@ -24,6 +24,9 @@ internal interface ILeaderConnection : IAsyncDisposable
     /// disposed.</summary>
     /// <exception cref="IOException">The connection was lost.</exception>
     ValueTask<IDisposable> FetchAsync(FetchRequest request, FetchResponse response);
+
+    /// <summary>Sends a request that gets no answer. If the connection is lost, the next fetch tells of that.</summary>
+    void Report(FetchRequest report);
 
     /// <summary>Asks for anything else.</summary>
     /// <exception cref="IOException">The connection was lost.</exception>

@@ -34,9 +34,23 @@ internal class LeaderConnection(NodeConnection connection, short fetchVersion) :
         }
     }
 
+    public void Report(FetchRequest report) => _ = ReportAsync(report);
+
     public virtual Task<TResponse> RequestAsync<TResponse>(IRequest<TResponse> request, CancellationToken cancellation)
         where TResponse : class, IResponse, new() =>
         connection.RequestAsync(request, cancellation);
 
     public virtual ValueTask DisposeAsync() => connection.DisposeAsync();
+
+    private async Task ReportAsync(FetchRequest report)
+    {
+        try
+        {
+            await connection.SendOneWayAsync(report, fetchVersion).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is IOException or InvalidOperationException)
+        {
+            // The session's epochs have a gap now, so the leader refuses the next fetch if it gets one.
+        }
+    }
 }

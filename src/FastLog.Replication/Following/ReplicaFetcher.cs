@@ -9,11 +9,11 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Replication;
 
 /// <summary>
-/// Fetches for many partitions of one disk from one leader over one connection, round after round. There is one for
-/// every <see cref="FetchLane"/>. A partition changes over when the other fetcher begins a round, so that nothing waits
-/// for a long poll. The loop goes on upon threads of sockets and disks, and so never blocks.
-/// <para>Each fetch tells the leader what is on the disk. <see cref="FetchWindow"/> says whether the next one waits for
-/// the sync of what came, or goes ahead of it. A sync that ends while a fetch is out is reported apart.</para>
+/// Fetches for many partitions of one disk from one leader over one connection. There is one for every
+/// <see cref="FetchLane"/>. A partition changes over when the other fetcher plans a request, so that nothing waits for a
+/// long poll. The loop goes on upon threads of sockets and disks, and so never blocks.
+/// <para>Each request tells the leader what is on the disk. <see cref="FetchWindow"/> says when the next fetch is due.
+/// A leader that streams gets a report of what has changed in between.</para>
 /// </summary>
 internal sealed partial class ReplicaFetcher : IAsyncDisposable
 {
@@ -39,41 +39,40 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly CancellationTokenSource _stopping = new();
     private readonly HashSet<IFollower> _arrivals = [];
-    private readonly FollowerFetchSession _session = new();
-    private readonly FetchWindow _window = new();
-    private readonly SyncReporter _reporter;
+    private readonly FollowerFetchSession _session;
+    private readonly FetchWindow _window;
+    private readonly FetcherSignal _signal;
+    private readonly PendingFetches _pending;
     private readonly AnswerWriter _writer;
     private readonly FetchRequest _request = new();
-    private readonly FetchResponse _response = new();
+    private readonly long _startTimestamp;
     private List<IFollower> _followers = [];
-    private TaskCompletionSource _news;
     private ILeaderConnection? _connection;
     private Task _loop = Task.CompletedTask;
     private bool _isFailing;
-    private long _busyTimestamps;
-    private long _answeredMs;
+    private long _retryAtMs = long.MaxValue;
     private long _sweepAtMs;
 
     private ReplicaFetcher(ReplicaFetchers owner, int leaderId, DiskExecutor disk, FetchLane lane)
     {
         (_owner, _leaderId, _disk, _lane) = (owner, leaderId, disk, lane);
         (_context, _logger) = (owner.Context, owner.Logger);
-        _news = _context.Background.NewSignal();
-        _reporter = new SyncReporter(leaderId, owner.Connector, _logger, _stopping.Token);
-        _writer = new AnswerWriter(owner, disk);
+        _startTimestamp = _context.Time.GetTimestamp();
+        _session = new FollowerFetchSession(offersStreaming: !owner.IsForMirror);
+        // A partition leaves the idle lane with its first record, and each fetch there looks at all of them.
+        _window = new FetchWindow(lane == FetchLane.Idle ? 1 : FetchWindow.FetchesMax);
+        _signal = new FetcherSignal(_context);
+        _pending = new PendingFetches(_signal.OnAnswer);
+        _writer = new AnswerWriter(owner, disk, _signal.OnNews);
     }
 
     /// <summary>Bytes of records that came from the leader.</summary>
     public long FetchedBytes => _writer.FetchedBytes;
 
-    /// <summary>The time spent on appends, and on fetches of records that were already waiting at the leader.</summary>
-    public TimeSpan BusyTime => _context.Time.GetElapsedTime(0, Volatile.Read(ref _busyTimestamps));
-
-    /// <summary>When the leader last answered. A partition that it left out had no news then.</summary>
-    public long AnsweredMs => Volatile.Read(ref _answeredMs);
-
     // Those of the same share, by their lane.
     private ReplicaFetcher[] Lanes { get; set; } = [];
+
+    private TimeSpan Now => _context.Time.GetElapsedTime(_startTimestamp);
 
     /// <summary>Whether the lane is background work for the disk, because no producer waits for it.</summary>
     private bool YieldsToCommits => _lane == FetchLane.CatchUp && _followers.Count > 0
@@ -97,15 +96,19 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         return lanes;
     }
 
-    /// <summary>Fetches for a partition from the next round on.</summary>
+    /// <summary>Fetches for a partition from the next request on.</summary>
     public void Add(IFollower follower)
     {
         lock (_lock)
         {
             _arrivals.Add(follower);
-            _context.Background.Give(_news);
         }
+
+        OnNews();
     }
+
+    /// <summary>A partition may have something to tell the leader, such as a sync. For any thread.</summary>
+    public void OnNews() => _signal.OnNews();
 
     /// <summary>Gives a partition whose log has moved to a fetcher of its new disk. For any thread.</summary>
     public bool TryPassOn(IFollower follower)
@@ -124,87 +127,97 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
-        lock (_lock)
-        {
-            _context.Background.Give(_news);
-        }
-
+        OnNews();
         if (Volatile.Read(ref _connection) is { } connection)
         {
-            // Ends a fetch that waits at the leader.
+            // Ends a request that waits at the leader.
             await connection.DisposeAsync().ConfigureAwait(false);
         }
 
         await _loop.ConfigureAwait(false);
         await _writer.DeferredEnd.ConfigureAwait(false);
-        await _reporter.DisposeAsync().ConfigureAwait(false);
+        await _signal.DisposeAsync().ConfigureAwait(false);
         _stopping.Dispose();
     }
 
     private async Task RunAsync()
     {
-        while (!_stopping.IsCancellationRequested)
+        var mayAppend = true;
+        for (var woken = _signal.Listen(); !IsStopping(); woken = _signal.Listen())
         {
-            if (_window.NextWait() is { } sync)
-            {
-                using var ticket = _owner.Progress.Begin(_disk.Path);
-                await sync.ConfigureAwait(false);
-                continue;
-            }
-
-            if (_connection is { IsOpen: false })
-            {
-                // The leader closes the connection of a lane that had nothing to fetch for long. That is no failure.
-                await DisconnectAsync().ConfigureAwait(false);
-            }
-
-            var retryAtMs = long.MaxValue;
-            TakeArrivals();
-            Plan(ref retryAtMs);
-            if (_session.Count == 0 && _window.IsAhead)
-            {
-                _window.OnNothingToAsk();
-                continue;
-            }
-
-            if (_session.Count == 0)
-            {
-                await WaitForNewsAsync(retryAtMs).ConfigureAwait(false);
-                continue;
-            }
-
-#pragma warning disable CA1031 // Whatever goes wrong with one round, the partitions need the next one.
+#pragma warning disable CA1031 // Whatever goes wrong with one fetch, the partitions need the next one.
             try
             {
-                await FetchAsync(retryAtMs).ConfigureAwait(false);
-                _isFailing = false;
+                if (mayAppend && _pending.HasAnswer)
+                {
+                    await TakeAnswerAsync().ConfigureAwait(false);
+                    _isFailing = false;
+                }
+
+                while (await TryAskAsync().ConfigureAwait(false))
+                {
+                }
             }
             catch (Exception e)
             {
                 await FailAsync(e).ConfigureAwait(false);
             }
 #pragma warning restore CA1031
+
+            if (_pending.HasAnswer)
+            {
+                // This may be a thread of the disk, which is not to append what has come meanwhile.
+                await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+                mayAppend = true;
+            }
+            else if (!IsStopping())
+            {
+                mayAppend = await woken.ConfigureAwait(false);
+            }
         }
 
         await DisconnectAsync().ConfigureAwait(false);
+
+        bool IsStopping() => _stopping.IsCancellationRequested;
     }
 
-    /// <summary>Waits until the disk may get an answer, unless producers wait for one of its partitions.</summary>
-    private ValueTask<DiskTurn> TakeTurnAsync() =>
-        YieldsToCommits && !_followers.Exists(static follower => follower is FollowerReplica { IsBusyInSync: true })
-        && _response.Responses.Any(static topic => topic.Partitions.Any(static data => data.Records.SizeInBytes > 0))
-            ? new(_disk.Device.TakeTurnAsync(BacklogKind.Replicas, _disk.Device.PieceBytesOf(BacklogKind.Replicas) / 2))
-            : default;
+    /// <summary>Sends a fetch if one is due, or else a report if there is news.</summary>
+    /// <returns>False when it has set the alarm for what is to be done next.</returns>
+    private async ValueTask<bool> TryAskAsync()
+    {
+        var hasNews = _signal.TakeNews() || _context.NowMs >= _retryAtMs;
+        var now = Now;
+        ForgetSynced(now);
+        var fetchAt = _window.NextFetchAt(now, _context.Options.FetchBytesMax, hasNews);
+        if (fetchAt <= now || (hasNews && _session.IsStreaming))
+        {
+            if (_connection is { IsOpen: false } && _window.PendingCount == 0)
+            {
+                // The leader closes the connection of a lane that had nothing to fetch for long. That is no failure.
+                await DisconnectAsync().ConfigureAwait(false);
+                return true;
+            }
+
+            Plan();
+            var isFetch = fetchAt <= now && _session.Count > 0;
+            if (isFetch || (_session.IsStreaming && _request.Topics.Count + _request.ForgottenTopicsData.Count > 0))
+            {
+                await SendAsync(isFetch).ConfigureAwait(false);
+                return !_stopping.IsCancellationRequested;
+            }
+        }
+
+        // Only a stream takes a partition in before the next fetch.
+        var mayRetry = _retryAtMs < long.MaxValue && (_session.IsStreaming || fetchAt <= now);
+        var retryAt = mayRetry ? now + TimeSpan.FromMilliseconds(_retryAtMs - _context.NowMs) : FetchWindow.Never;
+        _signal.WakeAt(fetchAt > now && fetchAt < retryAt && _session.Count > 0 ? fetchAt : retryAt, now);
+        return false;
+    }
 
     private void TakeArrivals()
     {
         lock (_lock)
         {
-            if (_news.Task.IsCompleted)
-            {
-                _news = _context.Background.NewSignal();
-            }
-
             if (_arrivals.Count == 0)
             {
                 return;
@@ -222,9 +235,10 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         }
     }
 
-    private void Plan(ref long retryAtMs)
+    private void Plan()
     {
-        var nowMs = _context.NowMs;
+        TakeArrivals();
+        var (nowMs, retryAtMs) = (_context.NowMs, long.MaxValue);
         var options = _context.Options;
         _followers.RemoveAll(follower => follower.Fetcher != this);
         _session.Begin(_request);
@@ -258,8 +272,9 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
                 }
             }
 
-            // Not for one that changes over: this fetch could reach the leader last, and take back a sync's news.
-            var isAhead = _window.IsAhead && lane == _lane;
+            // Not for one that changes over: this request could reach the leader last, and take back a sync's news.
+            // Nor for one that begins to catch up, because its log may have to be cut.
+            var isAhead = _session.IsStreaming && lane == _lane && (lane != FetchLane.CatchUp || _session.GoesOn(follower));
             var ownRetryAtMs = long.MaxValue;
             if (follower.IsThrottled
                 && _context.FollowerQuota.IsExceeded(options.FollowerThrottledBytesPerSecond, nowMs))
@@ -278,34 +293,10 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         }
 
         _session.End(_request);
+        _retryAtMs = retryAtMs;
     }
 
-    private async Task WaitForNewsAsync(long retryAtMs)
-    {
-        TaskCompletionSource news;
-        lock (_lock)
-        {
-            if (_stopping.IsCancellationRequested)
-            {
-                return;
-            }
-
-            news = _news;
-        }
-
-        // The end of a pause is news too, and so is the end of it all.
-        var pause = retryAtMs == long.MaxValue
-            ? Timeout.InfiniteTimeSpan
-            : TimeSpan.FromMilliseconds(Math.Max(1, retryAtMs - _context.NowMs));
-        var alarm = _context.Time.CreateTimer(
-            static news => ((TaskCompletionSource)news!).TrySetResult(), news, pause, Timeout.InfiniteTimeSpan);
-        await using (alarm.ConfigureAwait(false))
-        {
-            await Task.WhenAny(news.Task, _writer.NextRelease ?? news.Task).ConfigureAwait(false);
-        }
-    }
-
-    private async Task FetchAsync(long retryAtMs)
+    private async ValueTask SendAsync(bool isFetch)
     {
         var connection = _connection;
         if (connection is null)
@@ -314,90 +305,36 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             Volatile.Write(ref _connection, connection);
         }
 
-        Complete(_request, connection.FetchVersion, retryAtMs);
-        long? busySince = _response.HasMore ? _context.Time.GetTimestamp() : null;
-        using (await AskAsync(connection).ConfigureAwait(false))
+        Complete(_request, connection.FetchVersion);
+        _request.IsReport = !isFetch;
+        if (isFetch)
         {
-            busySince ??= _context.Time.GetTimestamp();
-            _session.OnResponse(_response);
-            using var ticket = _owner.Progress.Begin(_disk.Path);
-            var sync = await WriteAnswerAsync().ConfigureAwait(false);
-            var canReport = _response.TakesSyncReports && _lane == FetchLane.Tail && _writer.IsWorthReport
-                && _reporter.GetReady(_context.NowMs);
-            _window.OnAnswer(sync, _response.HasMore, canReport);
-            Volatile.Write(ref _busyTimestamps, _busyTimestamps + _context.Time.GetTimestamp() - busySince.Value);
+            var now = Now;
+            _window.OnFetch(now);
+            _pending.Send(connection, _request, now, _session.IsStreaming);
+        }
+        else
+        {
+            connection.Report(_request);
         }
 
-        // Under a quota Kafka answers with nothing, whatever it has.
-        if (_response is { ErrorCode: ErrorCode.None, ThrottleTimeMs: 0 })
-        {
-            Volatile.Write(ref _answeredMs, _context.NowMs);
-        }
-
-        if (_response.SessionId == 0)
-        {
-            // Without a session the leader serves in the order asked, and the first could fill every answer.
-            _followers.Add(_followers[0]);
-            _followers.RemoveAt(0);
-        }
-
-        if (_writer.OutOfRange.Count > 0)
-        {
-            await AskRangesAsync(connection, _writer.OutOfRange).ConfigureAwait(false);
-        }
+        _session.OnSent();
     }
 
-    /// <returns>What completes when the answer is on the disk.</returns>
-    private async ValueTask<Task> WriteAnswerAsync()
-    {
-        var turn = await TakeTurnAsync().ConfigureAwait(false);
-        var written = Task.CompletedTask;
-        try
-        {
-            var barrier = await _writer.WriteAsync(_response, _session, _window.LastSync).ConfigureAwait(false);
-            var sync = written = barrier.WhenCommitted();
-            if (YieldsToCommits)
-            {
-                _disk.Device.CountCopied(_writer.SyncedBytes);
-                written = _disk.Device.HasCommits ? Task.WhenAll(sync, _writer.WriteBackAsync()) : sync;
-            }
-
-            return sync;
-        }
-        finally
-        {
-            turn.EndAfter(written);
-        }
-    }
-
-    private ValueTask<IDisposable> AskAsync(ILeaderConnection connection) => _window.SyncToReport is { } sync
-        ? ReportSyncUntilAsync(connection.FetchAsync(_request, _response).AsTask(), sync)
-        : connection.FetchAsync(_request, _response);
-
-    private async ValueTask<IDisposable> ReportSyncUntilAsync(Task<IDisposable> answer, Task sync)
-    {
-        if (await Task.WhenAny(answer, sync).ConfigureAwait(false) != sync)
-        {
-            return await answer.ConfigureAwait(false);
-        }
-
-        _reporter.Send(_request, _session.IsSynced() ? SyncReport.Synced : SyncReport.Partly, _context.NowMs);
-        // This is the flusher's thread, which is not to append an answer that has come meanwhile.
-        return await answer.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-    }
-
-    private void Complete(FetchRequest request, short version, long retryAtMs)
+    private void Complete(FetchRequest request, short version)
     {
         var options = _context.Options;
-        // Whoever pauses is not to wait for news of the others as well.
-        var waitMs = _window.MayWaitAtLeader ? Math.Clamp(retryAtMs - _context.NowMs, 1, options.FetchWaitMsMax) : 0;
+        // Without a stream, whoever pauses would wait for news of the others as well.
+        var pauseMs = _session.IsStreaming ? long.MaxValue : _retryAtMs - _context.NowMs;
+        var waitMs = _window.MayWaitAtLeader ? Math.Clamp(pauseMs, 1, options.FetchWaitMsMax) : 0;
+        var bytesMax = _window.AnswerBytesMax(options.FetchBytesMax);
         request.MaxWaitMs = (int)(_lane == FetchLane.CatchUp ? Math.Min(waitMs, CatchUpWaitMs) : waitMs);
         request.MinBytes = options.FetchBytesMin;
         // Other commits wait while the disk takes an answer. A mirror needs large ones for its distance, and gets them
         // until the disk is full.
         request.MaxBytes = YieldsToCommits && (!_owner.IsForMirror || _disk.Device.Plan.WritesOnce)
-            ? Math.Min(options.FetchBytesMax, PiecesPerAnswer * _disk.Device.PieceBytesOf(BacklogKind.Replicas))
-            : options.FetchBytesMax;
+            ? Math.Min(bytesMax, PiecesPerAnswer * _disk.Device.PieceBytesOf(BacklogKind.Replicas))
+            : bytesMax;
         if (version >= 15)
         {
             request.ReplicaState.ReplicaId = _context.NodeId;
@@ -424,6 +361,8 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         {
             follower.BackOff();
         }
+
+        OnNews();
     }
 
     private async Task DisconnectAsync(string? reason = null)
@@ -435,5 +374,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         {
             await connection.DisposeAsync().ConfigureAwait(false);
         }
+
+        await _pending.DropAllAsync().ConfigureAwait(false);
     }
 }

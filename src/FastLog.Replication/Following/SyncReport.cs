@@ -1,6 +1,7 @@
 namespace FastLog.Replication;
 
-/// <summary>What a follower tells of a fetch that went ahead of a sync and may be waiting at the leader.</summary>
+/// <summary>What a follower of a release up to 0.7.0 tells of a fetch that went ahead of a sync.</summary>
+[Obsolete("Followers report their syncs within the stream of their fetches.")]
 public enum SyncReport
 {
     /// <summary>No report.</summary>

@@ -63,6 +63,9 @@ internal sealed class LeaderReplication : ILogListener, IIsrProposer
         }
     }
 
+    /// <summary>Whether consumers may be sent to the followers (KIP-392).</summary>
+    public bool AreReadable => _context.Options.SelectsByRack;
+
     /// <summary>What the controller was asked for and has not answered.</summary>
     public IsrChange? PendingChange => _state.Isr.Pending;
 
@@ -283,7 +286,7 @@ internal sealed class LeaderReplication : ILogListener, IIsrProposer
     /// <param name="offset">Where it reads.</param>
     public int FindPreferredReplica(string rack, long offset)
     {
-        if (!_context.Options.SelectsByRack || _context.StandingOf(_context.NodeId).Rack == rack)
+        if (!AreReadable || _context.StandingOf(_context.NodeId).Rack == rack)
         {
             return -1;
         }

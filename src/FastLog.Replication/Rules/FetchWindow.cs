@@ -1,53 +1,114 @@
 namespace FastLog.Replication;
 
 /// <summary>
-/// When the next fetch over one connection is sent: after the sync of the last answer, or one answer ahead of it. A
-/// state machine without clock, lock or log.
-/// <para>A fetch goes ahead only where the leader has just said that it has more, or takes reports of syncs. Kafka says
-/// neither: it takes a fetch's offsets for what is on the disk.</para>
+/// When the next fetch over one connection is sent. A state machine without clock, lock or log; times are those of any
+/// steady clock.
+/// <para>A leader that streams answers each fetch from where its last answer ended, so several may wait there. Any
+/// other leader takes a fetch's offsets for what is on the disk, so its one fetch follows the sync.</para>
 /// </summary>
-internal sealed class FetchWindow
+/// <param name="fetchesMax">How many fetches may wait at a distant leader.</param>
+internal sealed class FetchWindow(int fetchesMax = FetchWindow.FetchesMax)
 {
-    private Task _earlierSync = Task.CompletedTask;
-    private Task _lastSync = Task.CompletedTask;
-    private bool _mayGoAhead;
-    private bool _canReport;
+    /// <summary>A record waits for the next fetch for about this fraction of a long round trip.</summary>
+    public const int FetchesMax = 16;
 
-    /// <summary>Whether the next fetch goes ahead of a sync.</summary>
-    public bool IsAhead { get; private set; }
+    private const int UnsyncedAnswersMax = 128;
 
-    /// <summary>Completes when the last answer is on the disk.</summary>
-    public Task LastSync => _lastSync;
+    /// <summary>The time of a fetch that waits for an answer or a sync, and not for the clock.</summary>
+    public static readonly TimeSpan Never = TimeSpan.MaxValue;
 
-    /// <summary>The sync to report if it ends before the next fetch is answered; null for none.</summary>
-    public Task? SyncToReport => IsAhead && _canReport ? _lastSync : null;
+    // More answers than one in this time cost more processor time than they save waiting.
+    private static readonly TimeSpan GapMin = TimeSpan.FromMicroseconds(500);
 
-    /// <summary>Whether the next fetch may wait at the leader: not if the one behind it must tell of a sync.</summary>
-    public bool MayWaitAtLeader => !IsAhead || _canReport;
+    // A tiny commit takes about this long, so its record should not wait longer for the sync of other records.
+    private static readonly TimeSpan SlowSync = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan SlowSyncKept = TimeSpan.FromSeconds(1);
 
-    /// <summary>An answer is in the logs.</summary>
-    /// <param name="sync">Completes when it is on the disk, or is no longer to be waited for.</param>
-    /// <param name="leaderHasMore">Whether the leader said that more is waiting.</param>
-    /// <param name="canReport">Whether the leader can be told of the sync while a fetch waits there.</param>
-    public void OnAnswer(Task sync, bool leaderHasMore, bool canReport = false) =>
-        (_earlierSync, _lastSync, _mayGoAhead, _canReport) = (_lastSync, sync, leaderHasMore || canReport, canReport);
+    private TimeSpan _roundTrip = Never;
+    private TimeSpan? _shortestSync;
+    private TimeSpan _slowUntil;
+    private TimeSpan _sentAt;
+    private int _unsyncedCount;
+    private long _unsyncedBytes;
+    private bool _isBulk;
 
-    /// <summary>No partition may be fetched ahead for, so the next fetch follows the sync after all.</summary>
-    public void OnNothingToAsk() => _mayGoAhead = false;
+    /// <summary>Whether the leader streams.</summary>
+    public bool IsStreaming { get; private set; }
 
-    /// <summary>The sync to wait for before asking here again; null when it is time to fetch.</summary>
-    public Task? NextWait()
+    /// <summary>How many fetches have no answer yet.</summary>
+    public int PendingCount { get; private set; }
+
+    /// <summary>Whether the next fetch may wait at the leader: not if the only one goes ahead of a sync.</summary>
+    public bool MayWaitAtLeader => IsStreaming || _unsyncedCount == 0;
+
+    /// <summary>Where a round trip is shorter than a sync, a second fetch would only part records that the same sync
+    /// takes anyway.</summary>
+    private int WantedCount => !IsStreaming || _roundTrip < _shortestSync
+        ? 1
+        : (int)Math.Clamp(1 + (_roundTrip.Ticks / GapMin.Ticks), 1, fetchesMax);
+
+    /// <summary>How large an answer may be, so that those on their way and unsynced fit into two of the largest.
+    /// </summary>
+    public int AnswerBytesMax(int largestBytes) => (int)(2L * largestBytes / (WantedCount + 1));
+
+    /// <summary>When the next fetch is due.</summary>
+    /// <param name="now">The time.</param>
+    /// <param name="largestBytes">replica.fetch.response.max.bytes.</param>
+    /// <param name="hasNews">Whether the follower has something to tell the leader anyway.</param>
+    public TimeSpan NextFetchAt(TimeSpan now, int largestBytes, bool hasNews)
     {
-        if (!_earlierSync.IsCompleted)
+        if (PendingCount == 0 && _unsyncedCount == 0)
         {
-            return _earlierSync;
+            return now;
         }
 
-        var isSyncing = !_lastSync.IsCompleted;
-        IsAhead = isSyncing && _mayGoAhead;
-        return isSyncing && !_mayGoAhead ? _lastSync : null;
+        var wantedCount = WantedCount;
+        var neededBytes = _unsyncedBytes + ((PendingCount + 1L) * AnswerBytesMax(largestBytes));
+        if (PendingCount >= wantedCount || _unsyncedCount >= UnsyncedAnswersMax || neededBytes > 2L * largestBytes)
+        {
+            return Never;
+        }
+
+        if (!IsStreaming)
+        {
+            return _isBulk && _unsyncedCount == 1 ? now : Never;
+        }
+
+        if (_isBulk || (hasNews && PendingCount == 0))
+        {
+            return now;
+        }
+
+        // Fetches that left together would come back together, and leave the leader without one for a round trip.
+        return wantedCount > 1 ? _sentAt + (_roundTrip / wantedCount)
+            : now < _slowUntil ? _sentAt + SlowSync
+            : Never;
     }
 
-    /// <summary>The connection has ended, and the next one may lead to another release.</summary>
-    public void Reset() => (_lastSync, IsAhead) = (Task.CompletedTask, false);
+    /// <summary>A fetch has left.</summary>
+    public void OnFetch(TimeSpan now) => (PendingCount, _sentAt) = (PendingCount + 1, now);
+
+    /// <summary>The oldest fetch has its answer, which is in the logs.</summary>
+    /// <param name="roundTrip">How long that took without its wait at the leader; null if the leader does not stream.
+    /// </param>
+    /// <param name="isBulk">Whether the next answer should travel while this one is synced.</param>
+    public void OnAnswer(TimeSpan? roundTrip, bool isBulk)
+    {
+        (PendingCount, IsStreaming, _isBulk) = (PendingCount - 1, roundTrip is not null, isBulk);
+        _roundTrip = roundTrip < _roundTrip ? roundTrip.Value : _roundTrip;
+    }
+
+    /// <summary>An answer waits for its sync.</summary>
+    public void OnUnsynced(long bytes) => (_unsyncedCount, _unsyncedBytes) = (_unsyncedCount + 1, _unsyncedBytes + bytes);
+
+    /// <summary>Such an answer is on the disk, or is no longer to be waited for.</summary>
+    public void OnSynced(long bytes, TimeSpan since, TimeSpan now)
+    {
+        (_unsyncedCount, _unsyncedBytes) = (_unsyncedCount - 1, _unsyncedBytes - bytes);
+        _shortestSync = _shortestSync < now - since ? _shortestSync : now - since;
+        _slowUntil = now - since > 2 * SlowSync ? now + SlowSyncKept : _slowUntil;
+    }
+
+    /// <summary>The connection has ended, and the next one may lead to another release or another place.</summary>
+    public void Reset() => (PendingCount, IsStreaming, _isBulk, _roundTrip) = (0, false, false, Never);
 }

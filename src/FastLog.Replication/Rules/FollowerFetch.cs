@@ -11,7 +11,7 @@ namespace FastLog.Replication;
 public readonly record struct FollowerFetch(
     int ReplicaId, long BrokerEpoch, long DurableEnd, long LogStartOffset, long CleanedOffset = -1)
 {
-    /// <summary>Where it fetches from: beyond its durable end while a sync is under way.</summary>
+    /// <summary>Where its next answer begins: beyond its durable end while records travel or are synced.</summary>
     public long FetchOffset { get; init; } = DurableEnd;
 
     /// <summary>How long the fetch may wait for records.</summary>

@@ -75,7 +75,7 @@ internal sealed class FollowerProgress
         }
         else if (fetch.FetchOffset >= leaderEnd)
         {
-            // The oldest stays: a follower that always fetches ahead would never reach the newest.
+            // The oldest stays: a follower that streams would never reach the newest.
             _awaitedSync ??= (leaderEnd, atMs);
         }
     }

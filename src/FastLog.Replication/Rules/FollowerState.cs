@@ -62,11 +62,9 @@ internal sealed class FollowerState(int leaderEpoch, int backoffMsMax)
             return FollowerStep.None;
         }
 
-        // The fetcher waits for the sync of all that was appended, and none would come for what is cut.
-        FollowerStep? putOff = asked.DurableOffset >= 0 ? new FollowerStep(FollowerStepKind.AskAgain) : null;
         if (answer.Error == ErrorCode.OffsetOutOfRange)
         {
-            return putOff ?? new FollowerStep(FollowerStepKind.AskOffsets);
+            return Cut(asked, new FollowerStep(FollowerStepKind.AskOffsets));
         }
 
         if (answer.Error != ErrorCode.None)
@@ -80,7 +78,7 @@ internal sealed class FollowerState(int leaderEpoch, int backoffMsMax)
         {
             var own = endOfEpoch(answer.Diverging.Epoch);
             var commonEnd = CommonEnd(answer.Diverging, own, logEndOffset);
-            return putOff ?? new FollowerStep(FollowerStepKind.Truncate, commonEnd);
+            return Cut(asked, new FollowerStep(FollowerStepKind.Truncate, commonEnd));
         }
 
         // A log that ends among the removed tombstones keeps what they deleted, unless it was copied since they went.
@@ -89,7 +87,7 @@ internal sealed class FollowerState(int leaderEpoch, int backoffMsMax)
         var mayMissAny = answer.TombstonesGoneBelow > answer.KnownGoneBelow || answer.HasOpenTransaction;
         if (logEndOffset < answer.TombstonesGoneBelow && mayMissAny && !_copiesFromStart)
         {
-            return putOff ?? new FollowerStep(FollowerStepKind.Restart, answer.LogStartOffset);
+            return Cut(asked, new FollowerStep(FollowerStepKind.Restart, answer.LogStartOffset));
         }
 
         OnServed(answer.HasRecords, nowMs);
@@ -145,5 +143,15 @@ internal sealed class FollowerState(int leaderEpoch, int backoffMsMax)
             : own.Epoch == leader.Epoch ? Math.Min(own.EndOffset, leader.EndOffset)
             : own.EndOffset;
         return Math.Min(common, logEndOffset);
+    }
+
+    /// <summary>
+    /// Puts a cut off until the log is synced: the fetcher waits for the sync of all that was appended, and none would
+    /// come for what is cut. The lane that catches up begins no stream before that.
+    /// </summary>
+    private FollowerStep Cut(in FetchAsk asked, FollowerStep cut)
+    {
+        IsCaughtUp &= asked.DurableOffset < 0;
+        return asked.DurableOffset < 0 ? cut : new FollowerStep(FollowerStepKind.AskAgain);
     }
 }

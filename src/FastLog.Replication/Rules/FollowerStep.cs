@@ -11,7 +11,13 @@ namespace FastLog.Replication;
 /// <param name="CleanedOffset">How far it has compacted; -1 where the leader is not to be told.</param>
 /// <param name="DurableOffset">How far its log is on its disk; -1 when all of it is.</param>
 internal readonly record struct FetchAsk(
-    int LeaderEpoch, long Offset, int LastEpoch, long LogStartOffset, long CleanedOffset = -1, long DurableOffset = -1);
+    int LeaderEpoch, long Offset, int LastEpoch, long LogStartOffset, long CleanedOffset = -1, long DurableOffset = -1)
+{
+    /// <summary>What an answer of a stream stands for. Records that came since the request may be unsynced.</summary>
+    public FetchAsk From(long offset) => offset == Offset
+        ? this
+        : this with { Offset = offset, DurableOffset = DurableOffset < 0 ? Offset : DurableOffset };
+}
 
 /// <summary>What the leader answered for one partition, but for the records themselves.</summary>
 /// <param name="Error">NONE, or why there are no records.</param>

@@ -1,0 +1,87 @@
+using FastLog.Broker.FetchSessions;
+
+namespace FastLog.Broker.Delayed;
+
+/// <summary>
+/// The fetches that a streaming follower has waiting on one connection. They are served one after the other, because
+/// each answer goes on where the one before it ended.
+/// </summary>
+internal sealed class FetchLine
+{
+    // Four times what a follower keeps waiting.
+    private const int FetchesMax = 64;
+
+    private readonly Lock _lock = new();
+
+    // The first one is being served.
+    private readonly Queue<FetchOperation> _fetches = new();
+    private FetchSession? _session;
+
+    /// <summary>Whether no fetch waits.</summary>
+    public bool IsEmpty => Count == 0;
+
+    /// <summary>Whether more fetches wait than any follower sends.</summary>
+    public bool IsFull => Count >= FetchesMax;
+
+    private int Count
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _fetches.Count;
+            }
+        }
+    }
+
+    /// <summary>A request has arrived. If its session is not the one of the waiting fetches, they wait in vain.</summary>
+    public void OnRequest(FetchSession? session)
+    {
+        if (session is null || session != _session)
+        {
+            CutShort();
+        }
+
+        _session = session;
+    }
+
+    /// <summary>Starts a fetch as soon as those before it are answered.</summary>
+    public void Add(FetchOperation fetch)
+    {
+        lock (_lock)
+        {
+            _fetches.Enqueue(fetch);
+            if (_fetches.Count > 1)
+            {
+                return;
+            }
+        }
+
+        fetch.Start();
+    }
+
+    /// <summary>The fetch that was being served has its answer.</summary>
+    public void OnAnswered()
+    {
+        FetchOperation? next;
+        lock (_lock)
+        {
+            _fetches.Dequeue();
+            _fetches.TryPeek(out next);
+        }
+
+        next?.Start();
+    }
+
+    /// <summary>Has the waiting fetches answered without a further wait for records.</summary>
+    public void CutShort()
+    {
+        lock (_lock)
+        {
+            foreach (var fetch in _fetches)
+            {
+                fetch.CutShort();
+            }
+        }
+    }
+}

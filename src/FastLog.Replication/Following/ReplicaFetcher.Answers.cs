@@ -1,0 +1,136 @@
+using FastLog.Platform.Sharing;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+
+namespace FastLog.Replication;
+
+/// <content>Answers go into the logs in order, and stay in the window until they are synced.</content>
+internal sealed partial class ReplicaFetcher
+{
+    private readonly List<(Task Sync, long Bytes, TimeSpan Since)> _unsynced = [];
+    private Task _lastSync = Task.CompletedTask;
+
+    // When the last answer was written, if the leader had more then.
+    private TimeSpan? _behindSince;
+    private long _busyTicks;
+    private long _answeredMs;
+
+    /// <summary>The time spent on appends, and on fetches of records that were already waiting at the leader.</summary>
+    public TimeSpan BusyTime => TimeSpan.FromTicks(Volatile.Read(ref _busyTicks));
+
+    /// <summary>When the leader last answered. A partition that it left out had no news then.</summary>
+    public long AnsweredMs => Volatile.Read(ref _answeredMs);
+
+    private static bool HasRecords(FetchResponse response) =>
+        response.Responses.Any(static topic => topic.Partitions.Any(static data => data.Records.SizeInBytes > 0));
+
+    private async ValueTask TakeAnswerAsync()
+    {
+        var (fetch, answeredAt) = (_pending.Take(), Now);
+        var response = fetch.Response;
+        using (await fetch.Answer.ConfigureAwait(false))
+        {
+            if (fetch.GoesOnStreaming && !_session.IsStreaming)
+            {
+                // The leader has lost the session, and the first of its answers has said so.
+                _window.OnAnswer(roundTrip: null, isBulk: false);
+                return;
+            }
+
+            _session.OnResponse(response);
+            await WriteAsync(response).ConfigureAwait(false);
+        }
+
+        // A mirror's source counts nothing as synced, so it need not stream to be asked during a sync.
+        var roundTrip = answeredAt - fetch.SentAt - TimeSpan.FromMicroseconds(response.WaitedMicros);
+        var isBulk = _session.IsStreaming ? response.HasMore || _writer.WasLarge : response.HasMore && _owner.IsForMirror;
+        _window.OnAnswer(_session.IsStreaming ? roundTrip : null, isBulk);
+        CountBusyTime(fetch.SentAt, answeredAt, response.HasMore);
+
+        // Under a quota Kafka answers with nothing, whatever it has.
+        if (response is { ErrorCode: ErrorCode.None, ThrottleTimeMs: 0 })
+        {
+            Volatile.Write(ref _answeredMs, _context.NowMs);
+        }
+
+        if (response.SessionId == 0 && _followers.Count > 0)
+        {
+            // Without a session the leader serves in the order asked, and the first could fill every answer.
+            _followers.Add(_followers[0]);
+            _followers.RemoveAt(0);
+        }
+
+        if (_writer.OutOfRange.Count > 0)
+        {
+            await AskRangesAsync(_connection!, _writer.OutOfRange).ConfigureAwait(false);
+        }
+    }
+
+    private async ValueTask WriteAsync(FetchResponse response)
+    {
+        using var ticket = _owner.Progress.Begin(_disk.Path);
+        var turn = await TakeTurnAsync(response).ConfigureAwait(false);
+        var written = Task.CompletedTask;
+        try
+        {
+            var since = Now;
+            var barrier = await _writer.WriteAsync(response, _session, _lastSync).ConfigureAwait(false);
+            var sync = written = barrier.WhenCommitted();
+            if (YieldsToCommits)
+            {
+                _disk.Device.CountCopied(_writer.SyncedBytes);
+                written = _disk.Device.HasCommits ? Task.WhenAll(sync, _writer.WriteBackAsync()) : sync;
+            }
+
+            if (!sync.IsCompleted)
+            {
+                _lastSync = sync;
+                _unsynced.Add((sync, _writer.AppendedBytes, since));
+                _window.OnUnsynced(_writer.AppendedBytes);
+                _ = WatchAsync(sync);
+            }
+        }
+        finally
+        {
+            turn.EndAfter(written);
+        }
+    }
+
+    /// <summary>Waits until the disk may get an answer, unless producers wait for one of its partitions.</summary>
+    private ValueTask<DiskTurn> TakeTurnAsync(FetchResponse response) =>
+        YieldsToCommits && !_followers.Exists(static follower => follower is FollowerReplica { IsBusyInSync: true })
+        && HasRecords(response)
+            ? new(_disk.Device.TakeTurnAsync(BacklogKind.Replicas, _disk.Device.PieceBytesOf(BacklogKind.Replicas) / 2))
+            : default;
+
+    /// <summary>Shows health how old an unsynced answer is. Its end is news even when a log has failed instead.</summary>
+    private async Task WatchAsync(Task sync)
+    {
+        using (_owner.Progress.Begin(_disk.Path))
+        {
+            await sync.ConfigureAwait(false);
+        }
+
+        OnNews();
+    }
+
+    private void ForgetSynced(TimeSpan now)
+    {
+        for (var i = _unsynced.Count - 1; i >= 0; i--)
+        {
+            if (_unsynced[i] is { Sync.IsCompleted: true } synced)
+            {
+                _window.OnSynced(synced.Bytes, synced.Since, now);
+                _unsynced.RemoveAt(i);
+            }
+        }
+    }
+
+    private void CountBusyTime(TimeSpan sentAt, TimeSpan answeredAt, bool hasMore)
+    {
+        var now = Now;
+        var since = _behindSince is not { } behind ? answeredAt : behind > sentAt ? behind : sentAt;
+        Volatile.Write(ref _busyTicks, _busyTicks + (now - since).Ticks);
+        _behindSince = hasMore ? now : null;
+    }
+}
