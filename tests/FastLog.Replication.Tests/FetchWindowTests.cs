@@ -2,120 +2,138 @@ namespace FastLog.Replication.Tests;
 
 public sealed class FetchWindowTests
 {
+    private const int LargestBytes = 1_700;
+
     private readonly FetchWindow _window = new();
+    private TimeSpan _now = TimeSpan.FromMinutes(1);
 
     [Fact]
-    public void A_leader_that_never_says_that_it_has_more_is_never_asked_ahead()
+    public void A_leader_that_does_not_stream_gets_one_fetch_after_each_sync()
     {
         for (var i = 0; i < 3; i++)
         {
-            var sync = Answer(hasMore: false);
-            AssertWaitsFor(sync);
-            sync.SetResult();
-            AssertFetches(isAhead: false);
+            Assert.Equal(_now, NextFetchAt());
+            _window.OnFetch(_now);
+            Assert.Equal(FetchWindow.Never, NextFetchAt(hasNews: true));
+
+            Answer(roundTripMs: null);
+            Assert.Equal(FetchWindow.Never, NextFetchAt(hasNews: true));
+            Sync(afterMs: 50);
         }
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void An_answer_with_nothing_to_sync_waits_for_nothing(bool hasMore)
-    {
-        Answer(hasMore).SetResult();
-        AssertFetches(isAhead: false);
-    }
-
     [Fact]
-    public void A_sync_that_hangs_lets_one_fetch_go_ahead_and_no_more()
+    public void A_mirrors_source_that_has_more_is_asked_one_answer_ahead_and_no_further()
     {
-        var first = Answer(hasMore: true);
-        AssertFetches(isAhead: true);
-        Answer(hasMore: true);
-        AssertWaitsFor(first);
+        FetchAndAnswer(roundTripMs: null, isBulk: true);
+        Assert.Equal((_now, false), (NextFetchAt(), _window.MayWaitAtLeader));
 
-        first.SetResult();
-        AssertFetches(isAhead: true);
-    }
-
-    [Fact]
-    public void A_follower_that_has_caught_up_syncs_all_before_it_fetches_again()
-    {
-        var first = Answer(hasMore: true);
-        AssertFetches(isAhead: true);
-        var second = Answer(hasMore: false);
-        AssertWaitsFor(first);
-
-        first.SetResult();
-        AssertWaitsFor(second);
-
-        second.SetResult();
-        AssertFetches(isAhead: false);
+        FetchAndAnswer(roundTripMs: null, isBulk: true);
+        Assert.Equal(FetchWindow.Never, NextFetchAt());
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void An_earlier_answer_is_waited_for_though_the_last_one_is_synced(bool hasMore)
+    [InlineData(0.2, 0.1, 1)]
+    [InlineData(2, 5, 1)]
+    [InlineData(2, 1, 5)]
+    [InlineData(20, 1, FetchWindow.FetchesMax)]
+    [InlineData(-1, 0, 1)]
+    public void Fetches_cover_a_round_trip_that_is_longer_than_a_sync(double roundTripMs, double syncMs, int count)
     {
-        var first = Answer(hasMore: true);
-        AssertFetches(isAhead: true);
-        Answer(hasMore).SetResult();
-        AssertWaitsFor(first);
+        FetchAndAnswer(roundTripMs);
+        Sync(syncMs);
 
-        first.SetResult();
-        AssertFetches(isAhead: false);
+        while (NextFetchAt() is var at && at != FetchWindow.Never)
+        {
+            _window.OnFetch(_now = at);
+        }
+
+        Assert.Equal(count, _window.PendingCount);
     }
 
     [Fact]
-    public void A_fetch_that_was_planned_ahead_stays_so_when_the_sync_finishes()
+    public void Fetches_to_a_distant_leader_leave_evenly_even_when_there_is_news()
     {
-        var sync = Answer(hasMore: true);
-        AssertFetches(isAhead: true);
+        FetchAndAnswer(roundTripMs: 32);
+        Sync(afterMs: 1);
+        _window.OnFetch(_now);
 
-        sync.SetResult();
-
-        Assert.True(_window.IsAhead);
+        Assert.Equal(_now + TimeSpan.FromMilliseconds(32.0 / FetchWindow.FetchesMax), NextFetchAt(hasNews: true));
     }
 
     [Fact]
-    public void With_nothing_to_ask_ahead_the_sync_is_waited_for()
+    public void A_near_leader_gets_the_fetch_with_the_news_of_a_quick_sync()
     {
-        var sync = Answer(hasMore: true);
-        AssertFetches(isAhead: true);
+        FetchAndAnswer(roundTripMs: 0.1);
 
-        _window.OnNothingToAsk();
-
-        AssertWaitsFor(sync);
-        sync.SetResult();
-        AssertFetches(isAhead: false);
+        Assert.Equal((FetchWindow.Never, _now), (NextFetchAt(), NextFetchAt(hasNews: true)));
     }
 
     [Fact]
-    public void A_new_connection_is_not_asked_ahead_until_its_leader_says_so()
+    public void After_a_slow_sync_the_next_records_do_not_wait_for_the_sync_of_others()
     {
-        Answer(hasMore: true);
-        AssertFetches(isAhead: true);
+        FetchAndAnswer(roundTripMs: 0.1);
+        Sync(afterMs: 40);
+        FetchAndAnswer(roundTripMs: 0.1);
+
+        Assert.Equal(_now + TimeSpan.FromMilliseconds(2), NextFetchAt());
+    }
+
+    [Theory]
+    [InlineData(0.1)]
+    [InlineData(20)]
+    public void A_sync_that_hangs_stops_the_fetches_within_two_of_the_largest_answers(double roundTripMs)
+    {
+        FetchAndAnswer(roundTripMs, isBulk: true, bytes: LargestBytes);
+        var bytes = LargestBytes;
+
+        while (NextFetchAt(hasNews: true) != FetchWindow.Never)
+        {
+            bytes += _window.AnswerBytesMax(LargestBytes);
+            FetchAndAnswer(roundTripMs, isBulk: true, _window.AnswerBytesMax(LargestBytes));
+        }
+
+        Assert.InRange(bytes, 1.8 * LargestBytes, 2 * LargestBytes);
+    }
+
+    [Fact]
+    public void A_sync_that_hangs_stops_tiny_answers_too()
+    {
+        var count = 0;
+        for (; NextFetchAt(hasNews: true) != FetchWindow.Never && count < 1_000; count++)
+        {
+            FetchAndAnswer(roundTripMs: 20);
+        }
+
+        Assert.InRange(count, FetchWindow.FetchesMax, 200);
+    }
+
+    [Fact]
+    public void A_new_connection_waits_for_the_sync_until_its_leader_says_that_it_streams()
+    {
+        FetchAndAnswer(roundTripMs: 20, isBulk: true);
+        _window.OnFetch(_now);
 
         _window.Reset();
-        Assert.False(_window.IsAhead);
-        var sync = Answer(hasMore: false);
-        AssertWaitsFor(sync);
-        sync.SetResult();
-        AssertFetches(isAhead: false);
 
-        Answer(hasMore: true);
-        AssertFetches(isAhead: true);
+        Assert.Equal(FetchWindow.Never, NextFetchAt(hasNews: true));
+        Sync(afterMs: 1);
+        Assert.Equal(_now, NextFetchAt());
     }
 
-    private TaskCompletionSource Answer(bool hasMore)
+    private TimeSpan NextFetchAt(bool hasNews = false) => _window.NextFetchAt(_now, LargestBytes, hasNews);
+
+    private void FetchAndAnswer(double? roundTripMs, bool isBulk = false, int bytes = 1)
     {
-        var sync = new TaskCompletionSource();
-        _window.OnAnswer(sync.Task, hasMore);
-        return sync;
+        _window.OnFetch(_now);
+        Answer(roundTripMs, isBulk, bytes);
     }
 
-    private void AssertWaitsFor(TaskCompletionSource sync) => Assert.Same(sync.Task, _window.NextWait());
+    private void Answer(double? roundTripMs, bool isBulk = false, int bytes = 1)
+    {
+        _window.OnUnsynced(bytes);
+        _window.OnAnswer(roundTripMs is { } ms ? TimeSpan.FromMilliseconds(ms) : null, isBulk);
+    }
 
-    private void AssertFetches(bool isAhead) =>
-        Assert.Equal((true, isAhead), (_window.NextWait() is null, _window.IsAhead));
+    private void Sync(double afterMs) => _window.OnSynced(bytes: 1, _now, _now += TimeSpan.FromMilliseconds(afterMs));
 }

@@ -30,7 +30,7 @@ public sealed partial class ReplicaFetcherTests : IAsyncLifetime
     private readonly ReplicationContext _context;
     private readonly ReplicaFetchers _fetchers;
     private readonly IReadOnlyList<ReplicaFetcher> _lanes;
-    private ReplicationConfig _options = new() { FetchAheadBytesMin = 0 };
+    private readonly ReplicationConfig _options = new();
 
     public ReplicaFetcherTests()
     {
@@ -61,20 +61,25 @@ public sealed partial class ReplicaFetcherTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_fetch_goes_ahead_of_the_sync_and_does_not_wait_at_the_leader()
+    public async Task A_leader_that_streams_is_asked_during_the_sync_and_then_told_of_it()
     {
         await GetRecordsAsync(highWatermark: 100);
 
         var next = await _leader.NextFetchAsync();
+        Assert.Equal((10, 0, 1), (next.Offset, next.DurableOffset, next.StreamNumber));
+        Assert.False(_leader.Reported.Task.IsCompleted);
 
-        Assert.Equal((10, 0, 0), (next.Offset, next.DurableOffset, next.WaitMsMax));
+        _maySync.SetResult();
+        Assert.Equal((10, -1), await _leader.Reported.Task.WaitAsync(TimeSpan.FromMinutes(1)));
     }
 
-    [Fact]
-    public async Task A_follower_that_may_not_fetch_ahead_goes_on_when_it_has_synced_and_does_not_pause()
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(false, false)]
+    public async Task The_fetch_follows_the_sync_on_a_slow_disk_or_without_a_stream(bool hasFault, bool streams)
     {
-        _context.Ailments = new Ailments([new(2, AilmentKind.SlowDisk)]);
-        await GetRecordsAsync(highWatermark: 100);
+        _context.Ailments = hasFault ? new Ailments([new(2, AilmentKind.SlowDisk)]) : Ailments.None;
+        await GetRecordsAsync(highWatermark: 100, streams);
 
         _maySync.SetResult();
         var next = await _leader.NextFetchAsync();
@@ -82,8 +87,28 @@ public sealed partial class ReplicaFetcherTests : IAsyncLifetime
         Assert.Equal((10, -1), (next.Offset, next.DurableOffset));
     }
 
+    [Theory]
+    [InlineData(2, 10, 1)]
+    [InlineData(1, 15, 2)]
+    public async Task An_answer_of_another_stream_or_offset_is_not_appended(int number, long start, int nextNumber)
+    {
+        _maySync.SetResult();
+        await GetRecordsAsync(highWatermark: 100);
+        var fetch = await _leader.NextFetchAsync();
+        await Wait.UntilAsync(() => _log.DurableEndOffset == 10);
+        _clock.Advance(100);
+
+        Fill(fetch, highWatermark: 100, streams: true);
+        var data = fetch.Response.Responses[0].Partitions[0];
+        (data.StreamNumber, data.StreamStartOffset, data.StreamEndOffset) = (number, start, start + 10);
+        data.Records = new(TestBatches.Stored(TestBatches.Make(10), start, Epoch));
+        await AnswerAndGoOnAsync(fetch);
+
+        Assert.Equal((10, nextNumber), (_log.LogEndOffset, _leader.StreamNumber));
+    }
+
     [Fact]
-    public async Task A_partition_that_changes_its_lane_is_not_fetched_ahead_for()
+    public async Task A_partition_that_changes_its_lane_is_fetched_for_only_when_it_is_synced()
     {
         await GetRecordsAsync(highWatermark: 10);
 
@@ -184,57 +209,6 @@ public sealed partial class ReplicaFetcherTests : IAsyncLifetime
         }
     }
 
-    [Theory]
-    [InlineData(false, SyncReport.Synced)]
-    [InlineData(true, SyncReport.Partly)]
-    public async Task A_fetch_waits_at_the_leader_while_the_sync_is_reported_apart(bool isStopped, SyncReport expected)
-    {
-        var follower = await GetRecordsAtTailAsync(takesReports: true);
-        var next = await _leader.NextFetchAsync();
-        Assert.Equal((20, 10, _context.Options.FetchWaitMsMax), (next.Offset, next.DurableOffset, next.WaitMsMax));
-        Assert.False(follower.HasSynced(new FetchAsk(Epoch, 20, Epoch, 0, DurableOffset: 10)));
-        Assert.False(_leader.Report.Task.IsCompleted);
-
-        if (isStopped)
-        {
-            follower.Stop(ErrorCode.NotLeaderOrFollower);
-        }
-
-        _maySync.SetResult();
-
-        Assert.Equal(expected, await _leader.Report.Task.WaitAsync(TimeSpan.FromMinutes(1)));
-    }
-
-    [Theory]
-    [InlineData(false, 2)]
-    [InlineData(true, 1)]
-    public async Task Without_a_way_to_report_the_fetch_follows_the_sync(bool takesReports, int connectionsMax)
-    {
-        _leader.ConnectionsLeft = connectionsMax;
-        await GetRecordsAtTailAsync(takesReports);
-
-        _maySync.SetResult();
-        var next = await _leader.NextFetchAsync();
-
-        Assert.Equal((20, -1), (next.Offset, next.DurableOffset));
-    }
-
-    [Theory]
-    [InlineData(true, 0)]
-    [InlineData(false, 65_536)]
-    public async Task Neither_a_replica_with_a_fault_nor_a_short_answer_leads_to_reports(bool hasFault, int bytesMin)
-    {
-        _options = new() { FetchAheadBytesMin = bytesMin };
-        _context.Ailments = hasFault ? new Ailments([new(2, AilmentKind.SlowDisk)]) : Ailments.None;
-        _leader.ConnectionsLeft = 2;
-        await GetRecordsAtTailAsync(takesReports: true);
-
-        _maySync.SetResult();
-        await _leader.NextFetchAsync();
-
-        Assert.Equal(1, _leader.ConnectionsLeft);
-    }
-
     [Fact]
     public async Task A_busy_log_does_not_roll_on_the_thread_that_reads_the_socket()
     {
@@ -325,18 +299,6 @@ public sealed partial class ReplicaFetcherTests : IAsyncLifetime
         Assert.Equal((0, 10), (_log.LogStartOffset, _log.LogEndOffset));
     }
 
-    private async Task<FollowerReplica> GetRecordsAtTailAsync(bool takesReports)
-    {
-        var follower = Follow(_log);
-        follower.OnAnswer(new FetchAsk(Epoch, 0, -1, 0), new() { HighWatermark = 0, Records = NextRecords() });
-        await Wait.UntilAsync(() => _log.DurableEndOffset == 10);
-        _lanes[(int)FetchLane.Tail].Add(follower);
-        var fetch = await _leader.NextFetchAsync();
-        fetch.Response.TakesSyncReports = takesReports;
-        await AnswerAsync(fetch, highWatermark: 10);
-        return follower;
-    }
-
     private RecordsField NextRecords() => new(TestBatches.Stored(TestBatches.Make(10), _log.LogEndOffset, Epoch));
 
     private FollowerReplica Follow(PartitionLog log, bool isInSync = false)
@@ -354,16 +316,11 @@ public sealed partial class ReplicaFetcherTests : IAsyncLifetime
         return new FollowerReplica(replica, _context, NullLogger.Instance);
     }
 
-    private async Task GetRecordsAsync(long highWatermark)
+    private async Task GetRecordsAsync(long highWatermark, bool streams = true)
     {
         _lanes[(int)FetchLane.CatchUp].Add(Follow(_log));
         var fetch = await _leader.NextFetchAsync();
         fetch.Response.HasMore = true;
-        await AnswerAsync(fetch, highWatermark);
-    }
-
-    private async Task AnswerAsync(Fetch fetch, long highWatermark)
-    {
         _files.OnSyncing = path =>
         {
             if (path.EndsWith(".log", StringComparison.Ordinal))
@@ -371,7 +328,7 @@ public sealed partial class ReplicaFetcherTests : IAsyncLifetime
                 _maySync.Task.Wait();
             }
         };
-        Fill(fetch, highWatermark);
+        Fill(fetch, highWatermark, streams);
 
         // The thread that has written the answer plans the next step at once.
         var end = _log.LogEndOffset;
@@ -385,16 +342,21 @@ public sealed partial class ReplicaFetcherTests : IAsyncLifetime
         return _leader.NextFetchAsync();
     }
 
-    private void Fill(Fetch fetch, long highWatermark)
+    private void Fill(Fetch fetch, long highWatermark, bool streams = false)
     {
         var topic = fetch.Response.Responses.Add();
         topic.TopicId = _log.TopicId;
         var partition = topic.Partitions.Add();
         partition.HighWatermark = highWatermark;
         partition.Records = NextRecords();
+        if (streams)
+        {
+            (fetch.Response.SessionId, fetch.Response.Streams, partition.StreamNumber) = (7, true, 1);
+            (partition.StreamStartOffset, partition.StreamEndOffset) = (_log.LogEndOffset, _log.LogEndOffset + 10);
+        }
     }
 
-    private sealed record Fetch(long Offset, long DurableOffset, int WaitMsMax, FetchResponse Response)
+    private sealed record Fetch(long Offset, long DurableOffset, int StreamNumber, int WaitMsMax, FetchResponse Response)
     {
         public TaskCompletionSource Answered { get; } = new();
 
@@ -410,21 +372,23 @@ public sealed partial class ReplicaFetcherTests : IAsyncLifetime
 
         public bool IsOpen => true;
 
-        public int ConnectionsLeft { get; set; } = int.MaxValue;
+        /// <summary>The newest that any request has named.</summary>
+        public int StreamNumber { get; private set; }
 
-        public TaskCompletionSource<SyncReport> Report { get; } =
+        public TaskCompletionSource<(long Offset, long DurableOffset)> Reported { get; } =
             new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public Task<Fetch> NextFetchAsync() => _fetches.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1));
 
         public Task<ILeaderConnection> ConnectAsync(int brokerId, CancellationToken cancellation) =>
-            ConnectionsLeft-- > 0 ? Task.FromResult<ILeaderConnection>(this) : throw new IOException("Refused.");
+            Task.FromResult<ILeaderConnection>(this);
 
         public async ValueTask<IDisposable> FetchAsync(FetchRequest request, FetchResponse response)
         {
             var partitions = request.Topics.SelectMany(topic => topic.Partitions).ToList();
             var asked = partitions.FirstOrDefault() ?? new();
-            var fetch = new Fetch(asked.FetchOffset, asked.DurableOffset, request.MaxWaitMs, response)
+            StreamNumber = Math.Max(StreamNumber, asked.StreamNumber);
+            var fetch = new Fetch(asked.FetchOffset, asked.DurableOffset, StreamNumber, request.MaxWaitMs, response)
             {
                 Asked = [.. partitions.Select(one => (one.Partition, one.FetchOffset)).Order()],
             };
@@ -434,12 +398,17 @@ public sealed partial class ReplicaFetcherTests : IAsyncLifetime
             return ending == _closed.Task ? throw new IOException("The connection is closed.") : this;
         }
 
-        public Task<TResponse> RequestAsync<TResponse>(IRequest<TResponse> request, CancellationToken cancellation)
-            where TResponse : class, IResponse, new()
+        public void Report(FetchRequest report)
         {
-            Report.SetResult((SyncReport)Assert.IsType<FetchRequest>(request).SyncReport);
-            return Task.FromResult(new TResponse());
+            foreach (var told in report.Topics.SelectMany(topic => topic.Partitions))
+            {
+                StreamNumber = Math.Max(StreamNumber, told.StreamNumber);
+                Reported.TrySetResult((told.FetchOffset, told.DurableOffset));
+            }
         }
+
+        public Task<TResponse> RequestAsync<TResponse>(IRequest<TResponse> request, CancellationToken cancellation)
+            where TResponse : class, IResponse, new() => Task.FromResult(new TResponse());
 
         public ValueTask DisposeAsync()
         {

@@ -22,6 +22,9 @@ public sealed class BrokerMistakeTests(ITestOutputHelper output)
     [Fact(Explicit = true)]
     public void A_fetch_ahead_that_counts_as_synced_is_noticed() => AssertNoticed<FetchAheadUntold>();
 
+    [Fact]
+    public void Sent_records_that_count_as_synced_are_noticed() => AssertNoticed<SentForSynced>();
+
     [Fact(Explicit = true)]
     public void A_shrink_that_is_not_waited_for_is_noticed() => AssertNoticed<ShrinkNotAwaited>();
 

@@ -17,14 +17,16 @@
 # cache) or "rising" (as fast as before, like a leak). Rising over 20 minutes or more fails the run.
 #
 #   ./tools/faults/chaos.sh [OPTIONS] [minutes, default 10] [seed] [only these faults, such as "bad disk|hangs"]
+#     --delay MS        how long everything takes from one node to another, default 0
 #     --gentle          a twentieth of the writes, and a rest after each fault
 #     --spare PERCENT   the part of the time in which node 1 is not ended, default 50
 set -uo pipefail
 cd "$(dirname "$(realpath "$0")")/../.."
 
-export FASTLOG_CHAOS_GENTLE=false FASTLOG_CHAOS_SPARED_PERCENT=50
+export FASTLOG_CHAOS_DELAY_MS=0 FASTLOG_CHAOS_GENTLE=false FASTLOG_CHAOS_SPARED_PERCENT=50
 while [[ ${1:-} == -* ]]; do
   case "$1" in
+    --delay) FASTLOG_CHAOS_DELAY_MS="${2:?--delay needs milliseconds}" && shift ;;
     --gentle) FASTLOG_CHAOS_GENTLE=true ;;
     --spare) FASTLOG_CHAOS_SPARED_PERCENT="${2:?--spare needs a percentage}" && shift ;;
     *) sed -n '2,/^set /s/^# \?//p' tools/faults/chaos.sh >&2 && exit 2 ;;

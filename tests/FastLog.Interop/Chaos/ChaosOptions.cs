@@ -9,6 +9,10 @@ namespace FastLog.Interop.Chaos;
 /// <param name="SparedPercent">In so much of the time, at its end, one node's process is never ended.</param>
 internal sealed record ChaosOptions(TimeSpan? Time, string[] Wanted, bool IsGentle, int SparedPercent)
 {
+    /// <summary>How long everything takes from one node to another.</summary>
+    public TimeSpan Delay { get; } =
+        TimeSpan.FromMilliseconds(int.Parse(Variable("DELAY_MS") ?? "0", CultureInfo.InvariantCulture));
+
     /// <summary>How many times slower than usual the clients work.</summary>
     public int Slowdown => IsGentle ? 20 : 1;
 

@@ -39,6 +39,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
         var random = TestSeed.Begin(output);
         await using var cluster = await ServerCluster.StartLinkedAsync(
             DrawLayouts(random), ["min.insync.replicas=2", .. _options.Time is null ? ShortTimes : BadDisk.Properties]);
+        cluster.Links!.Delay = _options.Delay;
         var watch = new LeakWatch(cluster.Node(1), _options.SparedTime);
         var drawn = new DrawnTopics(cluster, random, _options.Slowdown, _lines.Tell);
         for (var topic = 1; topic == 1 || TimeLeft > TimeSpan.Zero; topic++)

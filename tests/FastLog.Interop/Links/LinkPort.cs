@@ -10,6 +10,7 @@ namespace FastLog.Interop.Links;
 internal sealed class LinkPort(NodeLinks links, int nodeId, int nodePort) : IAsyncDisposable
 {
     private const int BufferBytes = 64 * 1024;
+    private const int TravellingPiecesMax = 64;
 
     private readonly ConcurrentDictionary<Socket, Task> _connections = new();
     private Socket? _listener;
@@ -101,6 +102,8 @@ internal sealed class LinkPort(NodeLinks links, int nodeId, int nodePort) : IAsy
     private async Task PassAsync(Socket source, Socket target, Task<int> from, Task<int> to)
     {
         var buffer = new byte[BufferBytes];
+        var travelling = new Queue<Task>();
+        var last = Task.CompletedTask;
         int count;
         do
         {
@@ -113,12 +116,25 @@ internal sealed class LinkPort(NodeLinks links, int nodeId, int nodePort) : IAsy
                 count = 0;
             }
 
-            await links.UntilOpenAsync(from, to);
-            for (var sent = 0; sent < count;)
+            // On a link with a delay, further bytes leave while these are on their way.
+            var delay = links.Delay;
+            var bytes = delay > TimeSpan.Zero ? buffer[..count] : buffer.AsMemory(0, count);
+            travelling.Enqueue(last = SendAsync(Task.WhenAll(last, Task.Delay(delay)), bytes));
+            while (travelling.Count > (delay > TimeSpan.Zero && count > 0 ? TravellingPiecesMax : 0))
             {
-                sent += await target.SendAsync(buffer.AsMemory(sent, count - sent));
+                await travelling.Dequeue();
             }
         }
         while (count > 0);
+
+        async Task SendAsync(Task due, ReadOnlyMemory<byte> bytes)
+        {
+            await due;
+            await links.UntilOpenAsync(from, to);
+            while (!bytes.IsEmpty)
+            {
+                bytes = bytes[await target.SendAsync(bytes)..];
+            }
+        }
     }
 }

@@ -18,6 +18,9 @@ internal sealed class NodeLinks : IAsyncDisposable
     /// <summary>Begins without nodes.</summary>
     public NodeLinks() => _owners = new SocketOwners(() => _processIds.Values);
 
+    /// <summary>How long everything takes from one node to another.</summary>
+    public TimeSpan Delay { get; set; }
+
     /// <summary>The port by which other nodes reach a port of a node, once that has begun.</summary>
     public int PortTo(int nodeId, int port)
     {

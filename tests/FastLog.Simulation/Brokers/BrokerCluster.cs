@@ -180,6 +180,7 @@ internal sealed class BrokerCluster
         var callee = Nodes.First(node => node.Id == nodeId);
         var route = Remote?.Nodes.Contains(caller) == true ? Gateway : Network;
         var connection = SimulatedConnection.Open(_world, route, caller, callee, port, onConnected);
+        connection.IsBetweenNodes = caller is NodeMachine;
         var tap = new WireTap(this, caller, callee, port);
         (connection.Tap, connection.Peer.Tap) = (tap.OnRequest, tap.OnResponse);
         Connecting?.Invoke(connection);

@@ -67,7 +67,7 @@ internal static class NodeProperties
         broker.heartbeat.interval.ms={BrokerPlan.SessionTimeoutMs / 4}
         replica.lag.time.max.ms={plan.Replication.LagMsMax}
         replica.fetch.wait.max.ms={Math.Min(plan.Replication.FetchWaitMsMax, plan.Replication.LagMsMax)}
-        replica.fetch.ahead.min.bytes=0
+        replica.fetch.ahead.min.bytes=512
         controller.socket.timeout.ms=2000
         controller.quorum.election.timeout.ms=300
         controller.quorum.election.backoff.max.ms=300

@@ -8,11 +8,12 @@ namespace FastLog.Simulation.Brokers;
 
 /// <summary>
 /// Shows the requests of one connection to the checks and to the planted mistake. To its followers, every third run of
-/// a broker is a release that knows nothing of fetching ahead, as during an upgrade or its reversal.
+/// a broker is a release that knows nothing of streaming, as during an upgrade or its reversal.
 /// </summary>
 internal sealed class WireTap(BrokerCluster cluster, SimulatedMachine caller, NodeMachine callee, int port)
 {
-    private readonly Dictionary<int, RequestHeader> _olderFetches = [];
+    private readonly Dictionary<int, RequestHeader> _fetches = [];
+    private bool _isOlder;
 
     public byte[] OnRequest(byte[] frame)
     {
@@ -22,24 +23,28 @@ internal sealed class WireTap(BrokerCluster cluster, SimulatedMachine caller, No
             return frame;
         }
 
-        var isOlder = false;
         if (isFetch && caller is NodeMachine follower && cluster.Nodes.Contains(follower))
         {
             cluster.Synced.OnFetchSent(follower);
-            isOlder = (callee.Id + callee.BootsCount) % 3 == 0;
+            _isOlder = (callee.Id + callee.BootsCount) % 3 == 0;
         }
 
-        if (!isOlder && cluster.Mistake == BrokerMistake.None)
+        if (!_isOlder && cluster.Mistake == BrokerMistake.None)
         {
             return frame;
         }
 
         var (header, request) = Frames.ReadRequest(frame);
         cluster.Mistake.Ask(caller, request);
-        if (isOlder)
+        if (request is FetchRequest { IsReport: false } && (_isOlder || cluster.Mistake is SentForSynced))
         {
-            _olderFetches.Add(header.CorrelationId, header);
-            foreach (var partition in ((FetchRequest)request).Topics.SelectMany(topic => topic.Partitions))
+            _fetches.Add(header.CorrelationId, header);
+        }
+
+        if (_isOlder && request is FetchRequest fetch)
+        {
+            fetch.Streams = false;
+            foreach (var partition in fetch.Topics.SelectMany(topic => topic.Partitions))
             {
                 partition.DurableOffset = -1;
             }
@@ -50,13 +55,14 @@ internal sealed class WireTap(BrokerCluster cluster, SimulatedMachine caller, No
 
     public byte[] OnResponse(byte[] frame)
     {
-        if (!_olderFetches.Remove(BinaryPrimitives.ReadInt32BigEndian(frame), out var header))
+        if (!_fetches.Remove(BinaryPrimitives.ReadInt32BigEndian(frame), out var header))
         {
             return frame;
         }
 
         var response = Frames.ReadResponse<FetchResponse>(header, frame);
-        response.HasMore = response.TakesSyncReports = false;
+        (cluster.Mistake as SentForSynced)?.OnAnswer(callee, caller.Id, response);
+        response.HasMore &= !_isOlder;
         return Frames.Write(header, response);
     }
 }

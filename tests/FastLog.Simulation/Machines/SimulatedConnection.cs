@@ -25,6 +25,9 @@ internal sealed class SimulatedConnection
     /// <summary>Whether this end began the connection.</summary>
     public bool IsCaller { get; private init; }
 
+    /// <summary>Whether a node began the connection at this end, so that the network's distance applies.</summary>
+    public bool IsBetweenNodes { get; set; }
+
     /// <summary>Gets each frame without its size, and null when the connection has ended.</summary>
     public Action<byte[]?>? Received { get; set; }
 
@@ -129,7 +132,8 @@ internal sealed class SimulatedConnection
 
     private void Transmit(Action arrive)
     {
-        var delayMs = _network.DrawDelayMs() + (_world.Happens(_network.Weather.LossChance) ? RetransmissionMs : 0);
+        var delayMs = _network.DrawDelayMs() + (_world.Happens(_network.Weather.LossChance) ? RetransmissionMs : 0)
+            + (IsBetweenNodes || Peer.IsBetweenNodes ? _network.DistanceMs : 0);
         _packets.Enqueue((_world.NowMs + delayMs, arrive));
         if (_packets.Count == 1)
         {

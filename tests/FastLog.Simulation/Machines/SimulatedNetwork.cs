@@ -12,6 +12,9 @@ internal sealed class SimulatedNetwork(SimulatedWorld world)
 
     public NetworkWeather Weather { get; set; } = NetworkWeather.Calm;
 
+    /// <summary>How much longer everything takes on the connections between two nodes, each way.</summary>
+    public int DistanceMs { get; set; }
+
     private Dictionary<(int Id, int Boot, int Port), Action<SimulatedConnection>> Listeners { get; init; } = [];
 
     /// <summary>Another way to the same machines, with faults of its own.</summary>

@@ -1,5 +1,6 @@
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Replication;
 using FastLog.Replication.Partitions;
 using FastLog.Simulation.Brokers;
 using FastLog.Simulation.Machines;
@@ -49,7 +50,7 @@ internal sealed class WrittenEndOfFollower : BrokerMistake
     public override void OnMetadata(NodeMachine broker) => WrittenForDurable.Set(broker, isLeading: false);
 }
 
-/// <summary>A follower fetches ahead of its sync and does not say so, as if its leader were Kafka.</summary>
+/// <summary>A follower fetches during its sync and does not say so, as if its leader were Kafka.</summary>
 internal sealed class FetchAheadUntold : BrokerMistake
 {
     public override void Ask(SimulatedMachine caller, IRequest request)
@@ -61,6 +62,25 @@ internal sealed class FetchAheadUntold : BrokerMistake
                 partition.DurableOffset = -1;
             }
         }
+    }
+}
+
+/// <summary>A leader counts the records that it has sent to a follower as synced there.</summary>
+internal sealed class SentForSynced : BrokerMistake
+{
+    private readonly List<(NodeMachine Leader, Guid TopicId, int Index, FollowerFetch Fetch)> _sent = [];
+
+    public void OnAnswer(NodeMachine leader, int followerId, FetchResponse response) => _sent.AddRange(
+        from topic in response.Responses
+        from data in topic.Partitions
+        where data.StreamEndOffset > data.StreamStartOffset
+        select (leader, topic.TopicId, data.PartitionIndex, new FollowerFetch(followerId, -1, data.StreamEndOffset, 0)));
+
+    public override void OnDone(NodeMachine broker)
+    {
+        var own = _sent.FindAll(sent => sent.Leader == broker);
+        _sent.RemoveAll(sent => sent.Leader == broker);
+        own.ForEach(sent => broker.Replicas!.Find(sent.TopicId, sent.Index)?.OnFollowerFetch(sent.Fetch));
     }
 }
 
