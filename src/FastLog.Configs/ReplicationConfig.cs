@@ -5,7 +5,7 @@ namespace FastLog.Configs;
 /// <summary>How a broker replicates; the defaults are Kafka's.</summary>
 public sealed record ReplicationConfig
 {
-    /// <summary>The most that one fetch moves of a throttled replica: a rate can be exceeded by one fetch.</summary>
+    /// <summary>The most that one fetch moves of a throttled replica: a rate can be exceeded by those under way.</summary>
     public const int ThrottledFetchBytesMax = 1_048_576;
 
     /// <summary>The one <c>replica.selector.class</c> there is: consumers are sent to a replica in their
@@ -53,7 +53,7 @@ public sealed record ReplicationConfig
     /// <summary>How many bytes of free blocks are kept for the next responses of leaders.</summary>
     public long PooledBytesMax { get; init; } = 67_108_864;
 
-    /// <summary><c>replica.fetch.ahead.min.bytes</c>: the least mean per partition to report a sync apart.</summary>
+    /// <summary><c>replica.fetch.ahead.min.bytes</c>: the least mean per partition to fetch again at once.</summary>
     public int FetchAheadBytesMin { get; init; } = 65_536;
 
     /// <summary><c>replica.fetch.min.bytes</c>: bytes that a leader waits for before it answers.</summary>

@@ -12,7 +12,7 @@ namespace FastLog.Broker.Delayed;
 /// fetch. So a disk that hangs delays only the first fetch that meets it, and what a slow disk reads is not in vain: a
 /// later fetch takes it.
 /// </summary>
-/// <remarks>A connection has one fetch at a time. The disks' threads and the wheel call too.</remarks>
+/// <remarks>A connection serves one fetch at a time. The disks' threads and the wheel call too.</remarks>
 internal sealed class ColdReads(TimerWheel wheel, Func<bool> isClosed) : TimedOperation
 {
     // After so long a read is late. Producers wait for the other partitions of a follower's fetch.

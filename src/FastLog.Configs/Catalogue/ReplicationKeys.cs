@@ -27,8 +27,8 @@ internal static class ReplicationKeys
             "FastLog's own: parallel fetches of a mirror from each broker of its source. Each takes a share of the "
             + "partitions. Raise it for a distant source.").Used(),
         IntKey("replica.fetch.ahead.min.bytes", "65536", AtLeast(0), Low, ReadOnly,
-            "FastLog's own: a follower fetches on while it syncs if an answer averages this many bytes per "
-            + "partition. That costs a request. With 0 it always does.").Used(),
+            "FastLog's own: after an answer that averages this many bytes per partition, a follower fetches again "
+            + "at once, even from a near leader. That costs a request.").Used(),
         IntKey("replica.fetch.backoff.ms", "1000", AtLeast(0), Medium, ReadOnly,
             "Backoff after a failed follower fetch.").Used(),
         IntKey("replica.fetch.max.bytes", "8388608", AtLeast(0), Medium, ReadOnly,

@@ -65,16 +65,17 @@ public sealed class StreamingTests
     });
 
     [Fact]
-    public void Records_whose_sync_fails_do_not_count() => Scenario.Run(Plan, s =>
+    public void Records_whose_sync_fails_do_not_count() => Scenario.Run(Plan with { HasTwoDirectories = true }, s =>
     {
         StartStreaming(s);
         var (followers, synced) = (s.Node(1).Replicas!.Find(BrokerCluster.Topic, 0)!.Followers!, EndOf(s, 2));
 
         // The device still takes writes, so the answers are appended before it is found dead.
-        s.Node(2).Devices.Kill(NodeMachine.Root);
+        var root = Path.GetDirectoryName(s.LogOf(2)!.DirectoryPath)!;
+        s.Node(2).Devices.Kill(root);
         s.Node(2).Disk.Fault = (call, file) =>
             call.Contains("sync", StringComparison.Ordinal) && file.EndsWith(".log", StringComparison.Ordinal)
-            && file.StartsWith(NodeMachine.Root, StringComparison.Ordinal)
+            && file.StartsWith(root, StringComparison.Ordinal)
                 ? Storage.DiskException.InputOutputError
                 : 0;
         s.Await(() => s.HighWatermarkOf(1) == EndOf(s, 1));
