@@ -5,7 +5,7 @@ namespace FastLog.Configs;
 /// <summary>How a broker replicates; the defaults are Kafka's.</summary>
 public sealed record ReplicationConfig
 {
-    /// <summary>The most that one fetch moves of a throttled replica: a rate can be exceeded by those under way.</summary>
+    /// <summary>The most that one fetch moves of a throttled replica: a rate can be exceeded by one fetch.</summary>
     public const int ThrottledFetchBytesMax = 1_048_576;
 
     /// <summary>The one <c>replica.selector.class</c> there is: consumers are sent to a replica in their

@@ -41,8 +41,8 @@ public readonly ref struct FollowUp : IDisposable
     internal static FollowUp OfferForWoken() =>
         NodeEnvironment.Current.IsOnPool ? default : new(_woken ??= new(WokenCountMax));
 
-    /// <summary>Has work done when this thread's offer ends, however many pieces it has taken. It suits a message that
-    /// tells of all that the thread has done, of which there are few.</summary>
+    /// <summary>Has work done when this thread's offer ends, however many pieces it has taken. It suits the few short
+    /// steps that should come after all that the thread has done.</summary>
     internal static void QueueBrief(IThreadPoolWorkItem work) => TakeOrQueue(_answers, work, isBrief: true);
 
     /// <summary>Has a request that waited served soon, but never inside this call.</summary>

@@ -25,7 +25,7 @@ public sealed class FetchWindowTests
     [Fact]
     public void A_mirrors_source_that_has_more_is_asked_one_answer_ahead_and_no_further()
     {
-        FetchAndAnswer(roundTripMs: null, isBulk: true);
+        FetchAndAnswer(roundTripMs: null, isBulk: true, bytes: 3 * LargestBytes);
         Assert.Equal((_now, false), (NextFetchAt(), _window.MayWaitAtLeader));
 
         FetchAndAnswer(roundTripMs: null, isBulk: true);
@@ -59,6 +59,16 @@ public sealed class FetchWindowTests
         _window.OnFetch(_now);
 
         Assert.Equal(_now + TimeSpan.FromMilliseconds(32.0 / FetchWindow.FetchesMax), NextFetchAt(hasNews: true));
+    }
+
+    [Fact]
+    public void A_throttled_replica_has_one_fetch_under_way_at_any_distance()
+    {
+        _window.IsThrottled = true;
+        FetchAndAnswer(roundTripMs: 20, isBulk: true);
+        _window.OnFetch(_now);
+
+        Assert.Equal(FetchWindow.Never, NextFetchAt(hasNews: true));
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using FastLog.Broker.FetchSessions;
+using FastLog.Records;
 
 namespace FastLog.Broker.Delayed;
 
@@ -6,7 +7,7 @@ namespace FastLog.Broker.Delayed;
 /// The fetches that a streaming follower has waiting on one connection. They are served one after the other, because
 /// each answer goes on where the one before it ended.
 /// </summary>
-internal sealed class FetchLine
+internal sealed class FetchLine : IThreadPoolWorkItem
 {
     // Four times what a follower keeps waiting.
     private const int FetchesMax = 64;
@@ -60,17 +61,17 @@ internal sealed class FetchLine
         fetch.Start();
     }
 
-    /// <summary>The fetch that was being served has its answer.</summary>
+    /// <summary>The fetch that was being served has its answer. The next one starts when that is sent.</summary>
     public void OnAnswered()
     {
-        FetchOperation? next;
         lock (_lock)
         {
             _fetches.Dequeue();
-            _fetches.TryPeek(out next);
+            if (_fetches.Count > 0)
+            {
+                FollowUp.QueueBrief(this);
+            }
         }
-
-        next?.Start();
     }
 
     /// <summary>Has the waiting fetches answered without a further wait for records.</summary>
@@ -83,5 +84,16 @@ internal sealed class FetchLine
                 fetch.CutShort();
             }
         }
+    }
+
+    void IThreadPoolWorkItem.Execute()
+    {
+        FetchOperation next;
+        lock (_lock)
+        {
+            next = _fetches.Peek();
+        }
+
+        next.Start();
     }
 }

@@ -14,6 +14,7 @@ internal sealed class FetcherSignal : IThreadPoolWorkItem, IAsyncDisposable
     private TaskCompletionSource<bool> _woken = new();
     private long _alarmAtTicks = long.MaxValue;
     private int _hasNews;
+    private int _isQueued;
 
     public FetcherSignal(ReplicationContext context)
     {
@@ -44,7 +45,8 @@ internal sealed class FetcherSignal : IThreadPoolWorkItem, IAsyncDisposable
     /// of its commit. The caller may hold locks.</summary>
     public void OnNews()
     {
-        if (Interlocked.Exchange(ref _hasNews, 1) == 0)
+        Volatile.Write(ref _hasNews, 1);
+        if (Interlocked.Exchange(ref _isQueued, 1) == 0)
         {
             FollowUp.QueueBrief(this);
         }
@@ -64,7 +66,11 @@ internal sealed class FetcherSignal : IThreadPoolWorkItem, IAsyncDisposable
 
     public ValueTask DisposeAsync() => _alarm.DisposeAsync();
 
-    void IThreadPoolWorkItem.Execute() => Wake(mayAppend: false);
+    void IThreadPoolWorkItem.Execute()
+    {
+        Volatile.Write(ref _isQueued, 0);
+        Wake(mayAppend: false);
+    }
 
     private void Ring()
     {

@@ -41,8 +41,10 @@ internal sealed partial class ReplicaFetcher
             await WriteAsync(response).ConfigureAwait(false);
         }
 
+        // The leader's clock may run faster than this one, and a round trip that looks too short would be kept.
+        var roundTrip = answeredAt - fetch.SentAt - TimeSpan.FromMicroseconds(response.WaitedMicros * 0.99);
+
         // A mirror's source counts nothing as synced, so it need not stream to be asked during a sync.
-        var roundTrip = answeredAt - fetch.SentAt - TimeSpan.FromMicroseconds(response.WaitedMicros);
         var isBulk = _session.IsStreaming ? response.HasMore || _writer.WasLarge : response.HasMore && _owner.IsForMirror;
         _window.OnAnswer(_session.IsStreaming ? roundTrip : null, isBulk);
         CountBusyTime(fetch.SentAt, answeredAt, response.HasMore);

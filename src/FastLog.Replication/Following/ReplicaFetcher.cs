@@ -241,6 +241,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         var (nowMs, retryAtMs) = (_context.NowMs, long.MaxValue);
         var options = _context.Options;
         _followers.RemoveAll(follower => follower.Fetcher != this);
+        _window.IsThrottled = _followers.Exists(static follower => follower.IsThrottled);
         _session.Begin(_request);
         _writer.ReleaseFinished();
         if (nowMs >= _sweepAtMs)

@@ -35,6 +35,10 @@ internal sealed class FetchWindow(int fetchesMax = FetchWindow.FetchesMax)
     /// <summary>Whether the leader streams.</summary>
     public bool IsStreaming { get; private set; }
 
+    /// <summary>Whether a throttled replica is fetched. It gets one fetch at a time, because the answers on their way
+    /// are dropped when it has had its share, and would be sent again.</summary>
+    public bool IsThrottled { get; set; }
+
     /// <summary>How many fetches have no answer yet.</summary>
     public int PendingCount { get; private set; }
 
@@ -43,7 +47,7 @@ internal sealed class FetchWindow(int fetchesMax = FetchWindow.FetchesMax)
 
     /// <summary>Where a round trip is shorter than a sync, a second fetch would only part records that the same sync
     /// takes anyway.</summary>
-    private int WantedCount => !IsStreaming || _roundTrip < _shortestSync
+    private int WantedCount => !IsStreaming || IsThrottled || _roundTrip < _shortestSync
         ? 1
         : (int)Math.Clamp(1 + (_roundTrip.Ticks / GapMin.Ticks), 1, fetchesMax);
 
@@ -62,16 +66,16 @@ internal sealed class FetchWindow(int fetchesMax = FetchWindow.FetchesMax)
             return now;
         }
 
+        if (!IsStreaming)
+        {
+            return _isBulk && PendingCount == 0 && _unsyncedCount == 1 ? now : Never;
+        }
+
         var wantedCount = WantedCount;
         var neededBytes = _unsyncedBytes + ((PendingCount + 1L) * AnswerBytesMax(largestBytes));
         if (PendingCount >= wantedCount || _unsyncedCount >= UnsyncedAnswersMax || neededBytes > 2L * largestBytes)
         {
             return Never;
-        }
-
-        if (!IsStreaming)
-        {
-            return _isBulk && _unsyncedCount == 1 ? now : Never;
         }
 
         if (_isBulk || (hasNews && PendingCount == 0))
