@@ -198,7 +198,7 @@ internal sealed class BenchOptions
             one => IsPaced(one) && one.Disturbance != Disturbance.None, 25);
         Add("--late-consumers N", "How many late consumers divide the partitions of each node.",
             one => one.Disturbance is Disturbance.LateConsumer or Disturbance.LateColdConsumer, 1);
-        Add<bool>("--no-bystanders", "Leave out the four ordinary clients that run beside each disturbance.",
+        Add<bool>("--no-bystanders", "Leave out the four ordinary clients that run beside a paced load.",
             one => IsPaced(one) && one.Disturbance != Disturbance.None);
         Add("--move-gigabytes N", "Size of the partition that is moved. The disk needs up to twice as much.",
             one => one == PartitionMove.Scenario, 20.0);
