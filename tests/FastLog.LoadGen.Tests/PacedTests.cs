@@ -43,11 +43,11 @@ public sealed class PacedTests
     }
 
     [Fact]
-    public void Each_disturbance_has_bystanders_unless_they_are_left_out()
+    public void Each_disturbance_and_three_calm_nodes_have_bystanders_unless_they_are_left_out()
     {
         Assert.All(
             Read("paced --cap 9").Scenarios,
-            one => Assert.Equal(one.Disturbance != Disturbance.None, one.HasBystanders));
+            one => Assert.Equal(one.Disturbance != Disturbance.None || one.Name == "replicated", one.HasBystanders));
         Assert.DoesNotContain(
             Read("paced --cap 9 --no-bystanders").Scenarios, one => one.HasBystanders || one.Goals.Count > 0);
         Assert.Equal(9.4, Read("paced late --cap 250").Scenarios.Single().Goals[0].Bound, 6);
