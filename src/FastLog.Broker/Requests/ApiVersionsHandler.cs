@@ -40,6 +40,9 @@ internal sealed partial class ApiVersionsHandler(IBrokerView broker) : RequestHa
         {
             context.State.SoftwareName = request.ClientSoftwareName;
             context.State.SoftwareVersion = request.ClientSoftwareVersion;
+
+            // These always set TCP_NODELAY, as clients and as brokers.
+            context.Connection.PeerHasNoDelay = request.ClientSoftwareName is "fastlog" or "apache-kafka-java";
             foreach (var api in _apis)
             {
                 Advertise(response, api);

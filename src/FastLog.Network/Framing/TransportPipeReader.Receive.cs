@@ -50,6 +50,7 @@ public sealed partial class TransportPipeReader : IValueTaskSource<ReadResult>
 #pragma warning restore CA2012
                 if (!_receive.IsCompleted)
                 {
+                    BeforeWait?.Invoke(_bufferedBytes > 0);
                     _receive.UnsafeOnCompleted(_onReceived);
                     return;
                 }

@@ -61,6 +61,9 @@ public sealed partial class TransportPipeReader : PipeReader
     /// <summary>All bytes received so far; may be read by any thread.</summary>
     public long BytesReceived => Volatile.Read(ref _bytesReceived);
 
+    /// <summary>Called before each wait for the transport, with whether any bytes are buffered.</summary>
+    internal Action<bool>? BeforeWait { get; set; }
+
     /// <inheritdoc/>
     public override bool TryRead(out ReadResult result)
     {

@@ -42,7 +42,8 @@ public sealed class Connection
         Id = id;
         ListenerName = listenerName;
         Queue = new ResponseQueue(this, context.Budget, context.Options);
-        _reading = new ConnectionReadLoop(this, context, new TransportPipeReader(transport, context.Pool));
+        var reader = new TransportPipeReader(transport, context.Pool) { BeforeWait = AcknowledgeIfDue };
+        _reading = new ConnectionReadLoop(this, context, reader);
         var output = new TransportSendBuffer(transport, context.Pool) { BlockBytes = context.Options.SendBlockBytes };
         _sending = new ConnectionSendLoop(this, context, output);
         _lastActive = _started = context.Time.GetTimestamp();
@@ -87,6 +88,12 @@ public sealed class Connection
 
     /// <summary>Whether the time that sending takes is noted, for <see cref="TakeSendTime"/>.</summary>
     public bool IsSendTimed { get; set; }
+
+    /// <summary>Whether the peer is known to have Nagle's algorithm off, so that it never waits for an acknowledgement.
+    /// </summary>
+    internal bool PeerHasNoDelay { get; set; }
+
+    internal QuickAcks QuickAcks { get; } = new();
 
     /// <summary>How many sends there were.</summary>
     internal long Sends => _sending.Sends;
@@ -332,6 +339,14 @@ public sealed class Connection
 
             Close("the handshake failed: " + e.Message, ConnectionFailure.LevelOf(e), ConnectionFailure.Trace(e));
             return false;
+        }
+    }
+
+    private void AcknowledgeIfDue(bool isInRequest)
+    {
+        if (!PeerHasNoDelay && QuickAcks.TakeDue(isInRequest, Queue.IsSending, BytesSent))
+        {
+            _transport.AcknowledgeQuickly();
         }
     }
 

@@ -151,8 +151,8 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
             }
 
             PendingResponse response = context.RentResponse();
-            Admission admission = _queue.TryAdd(
-                response, context.Processor.StreamOf(frame), frame.Length, _partialBytes, _claim.IsOpen);
+            var stream = context.Processor.StreamOf(frame);
+            Admission admission = _queue.TryAdd(response, stream, frame.Length, _partialBytes, _claim.IsOpen);
             if (admission != Admission.Admitted)
             {
                 context.Recycle(response);
@@ -161,6 +161,7 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
 
             _partialBytes = 0;
             requests++;
+            connection.QuickAcks.OnRequest(frame.Length, mayOverlap: stream is not null, connection.BytesSent);
             bool goesOn = Process(frame, response);
             context.Arrivals.Release(_claim);
             if (!goesOn)

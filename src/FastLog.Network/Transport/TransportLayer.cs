@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using FastLog.Records;
 
 namespace FastLog.Network.Transport;
 
@@ -16,6 +17,9 @@ namespace FastLog.Network.Transport;
 /// </remarks>
 public abstract class TransportLayer
 {
+    // TCP_QUICKACK, for which .NET has no name.
+    private const int QuickAckOption = 12;
+
     /// <summary>Takes over a connected socket.</summary>
     /// <exception cref="SocketException">The peer went away already.</exception>
     protected TransportLayer(Socket socket)
@@ -92,5 +96,26 @@ public abstract class TransportLayer
         }
 
         Socket.Dispose();
+    }
+
+    /// <summary>Has TCP acknowledge at once what has arrived, and what arrives until the next send. Does nothing on
+    /// other systems than Linux.</summary>
+    internal void AcknowledgeQuickly()
+    {
+        if (Socket is null || !LinuxCalls.AreUsed)
+        {
+            return;
+        }
+
+        Span<byte> isOn = stackalloc byte[sizeof(int)];
+        BitConverter.TryWriteBytes(isOn, 1);
+        try
+        {
+            Socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, QuickAckOption, isOn);
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            // The receive reports a connection that has ended. A sandbox without the option only keeps the delay.
+        }
     }
 }

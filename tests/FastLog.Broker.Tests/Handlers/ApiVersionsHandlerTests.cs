@@ -75,6 +75,18 @@ public sealed class ApiVersionsHandlerTests(BrokerFixture fixture) : HandlerTest
         Assert.Empty(response.ApiKeys);
     }
 
+    [Theory]
+    [InlineData("fastlog", true)]
+    [InlineData("apache-kafka-java", true)]
+    [InlineData("librdkafka", false)]
+    public void Only_software_without_Nagles_algorithm_is_spared_quick_acknowledgements(string name, bool isSpared)
+    {
+        Client.Send(new ApiVersionsRequest { ClientSoftwareName = name, ClientSoftwareVersion = "1" }, 3);
+
+        var connection = Broker.Server.Connections.Single(one => one.RemoteEndPoint.Port == Client.LocalEndPoint.Port);
+        Assert.Equal(isSpared, connection.PeerHasNoDelay);
+    }
+
     [Fact]
     public void Version_3_hides_features_whose_lowest_level_is_0()
     {
