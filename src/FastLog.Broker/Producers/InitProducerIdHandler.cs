@@ -32,6 +32,7 @@ internal sealed class InitProducerIdHandler(ProducerIds producerIds, Transaction
 
         if (request.TransactionalId is { } transactionalId)
         {
+            await transactions.WaitForMarkersAsync(transactionalId).ConfigureAwait(false);
             var response = await transactions
                 .DecideAsync<InitProducerIdResponse>(
                     transactionalId,

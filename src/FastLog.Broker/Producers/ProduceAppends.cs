@@ -87,11 +87,10 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
         (_openCount, _hasFailed, _isAbandoned, IsInPass) = (1, false, false, true);
     }
 
-    /// <summary>The handler goes on later, with a copy of the bytes. The requests behind it wait.</summary>
+    /// <summary>The handler goes on later, with a copy of the bytes.</summary>
     public void PutOff()
     {
         IsInPass = false;
-        _context.Response.HoldFollowing();
         _context.Response.MarkWaiting();
     }
 

@@ -11,7 +11,7 @@ namespace FastLog.Broker.Producers;
 
 /// <content>
 /// Topics that ask for schema ids. An id that is unknown here may have been registered on another node a moment ago, so
-/// its batch is refused only after this node has caught up. What is behind it on the connection waits.
+/// its batch is refused only after this node has caught up. The produces behind it wait.
 /// </content>
 internal sealed partial class ProduceHandler
 {

@@ -19,7 +19,8 @@ namespace FastLog.Broker.Producers;
 /// <summary>
 /// Produce: appends each partition's batch as it arrived and answers when it is durable. Partitions get their batches
 /// here, on the connection's read loop, so that the requests of one connection keep their order. The first batch of a
-/// transaction waits for its coordinator, and what is behind it on the connection for the batch.
+/// transaction waits for its coordinator in the connection's <see cref="ProduceLine"/>, and so do the produces after
+/// it.
 /// </summary>
 internal sealed partial class ProduceHandler(
     ReplicaRegistry replicas, TimerWheel wheel, LeaderHints hints, ProduceGate? gate, Func<Rivals> rivals)
@@ -62,18 +63,22 @@ internal sealed partial class ProduceHandler(
         var areAllKnown = context.Version < TopicIdVersionMin || NameTopics(request);
         var refusals = context.Access is null && areAllKnown ? null : ProduceRefusals.Find(request, context);
         var admission = request.TransactionalId is not null && gate is not null
-            ? gate.Look(request, context.Version, refusals)
+            ? gate.Look(request, context.Version, refusals, context.State.UsualPartitions)
             : ProduceAdmission.Known;
         var produce = _produces.Rent();
         produce.Begin(context, request, _operations.Rent(), Intakes);
         (produce.Admission, produce.Refusals, produce.HasSeveralDisks) = (admission, refusals, HasSeveralDisks);
-        if (admission.MustAsk)
+        if (admission.MustAsk || !context.State.Line.IsEmpty)
         {
-            // The produce stands for this request, and is sent away with a coordinator that hangs.
-            context.State.LastApi = ApiKey.AddPartitionsToTxn;
+            if (produce.IsTransactional)
+            {
+                // The produce stands for this request, and is sent away with a coordinator that hangs.
+                context.State.LastApi = ApiKey.AddPartitionsToTxn;
+            }
+
             var copy = new byte[body.Consumed - start];
             body.CopyTo(start, copy);
-            _ = HandleLaterAsync(produce, Decode(copy, request, context.Version));
+            PutOff(produce, Decode(copy, request, context.Version), copy.Length);
             return;
         }
 
@@ -93,7 +98,7 @@ internal sealed partial class ProduceHandler(
         }
         else
         {
-            _ = HandleLaterAsync(produce, unadmitted: null);
+            PutOff(produce, unadmitted: null, body.Consumed - start);
         }
     }
 
@@ -110,17 +115,37 @@ internal sealed partial class ProduceHandler(
         return areAllKnown;
     }
 
-    /// <summary>Goes on with a request that waits for a coordinator or the registry. Its frame is gone then.</summary>
-    private async Task HandleLaterAsync(ProduceAppends produce, ProduceRequest? unadmitted)
+    /// <summary>Puts a request at the end of its connection's line, and asks its coordinator meanwhile.</summary>
+    private void PutOff(ProduceAppends produce, ProduceRequest? unadmitted, long bytes)
     {
         var context = produce.Context;
+        var line = context.State.Line;
+        line.Join(bytes);
         produce.PutOff();
+        if (line.IsFull)
+        {
+            context.Response.HoldFollowing();
+        }
+
+        // A second request in the line shows that the client sends its partitions separately.
+        var asking = produce.Admission.MustAsk
+            ? gate!.AskAsync(
+                produce.Admission, context.Version, line.JoinedCount == 2 ? context.State.UsualPartitions : null)
+            : Task.CompletedTask;
+        line.Last = HandleLaterAsync(produce, unadmitted, line.Last, asking);
+    }
+
+    /// <summary>Goes on with a request in the line. Its frame is gone then.</summary>
+    private async Task HandleLaterAsync(ProduceAppends produce, ProduceRequest? unadmitted, Task before, Task asking)
+    {
+        var context = produce.Context;
+        await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 #pragma warning disable CA1031 // Whatever goes wrong ends this one connection, with its reason in the log.
         try
         {
             if (unadmitted is not null)
             {
-                await gate!.AskAsync(produce.Admission, context.Version).ConfigureAwait(false);
+                await asking.ConfigureAwait(false);
                 AppendAll(produce, unadmitted);
             }
 

@@ -86,6 +86,12 @@ internal sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princ
     /// <summary>The batches that the client is to send again. Threads of disks note them too.</summary>
     public RefusedBatches Refused { get; } = new();
 
+    /// <summary>The produces that cannot be appended yet.</summary>
+    public ProduceLine Line { get; } = new();
+
+    /// <summary>The partitions of the client's last transactions.</summary>
+    public UsualPartitions UsualPartitions => field ??= new();
+
     /// <summary>The partitions for which this pass of the read loop has queued batches.</summary>
     public AppendRounds Rounds { get; } = new();
 

@@ -38,7 +38,7 @@ internal sealed class AddOffsetsToTxnHandler(
         }
 
         var producer = new TransactionalProducer(request.TransactionalId, request.ProducerId, request.ProducerEpoch);
-        var errors = await partitions.AnswerAsync(producer, [partition], isVerifyOnly: false).ConfigureAwait(false);
+        var errors = await partitions.AddForClientAsync(producer, [partition]).ConfigureAwait(false);
         var error = FencedErrors.In(context.Version, FencedVersionMin, errors[0]);
         return new AddOffsetsToTxnResponse { ErrorCode = error };
     }

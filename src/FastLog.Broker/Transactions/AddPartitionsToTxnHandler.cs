@@ -111,7 +111,13 @@ internal sealed class AddPartitionsToTxnHandler(TransactionPartitions partitions
     {
         List<TopicPartition> asked =
             [.. topics.SelectMany(topic => topic.Partitions.Select(index => new TopicPartition(topic.Name, index)))];
-        var errors = await partitions.AnswerAsync(producer, asked, isVerifyOnly).ConfigureAwait(false);
+
+        // A broker's request never waits for markers. They would take away the guards that it took before it asked,
+        // and the answers for other transactions would wait behind it.
+        var answering = version < BatchedVersionMin
+            ? partitions.AddForClientAsync(producer, asked)
+            : partitions.AnswerAsync(producer, asked, isVerifyOnly);
+        var errors = await answering.ConfigureAwait(false);
         var next = 0;
         Answer(topics, _ => InVersion(version, errors[next++]), results);
     }

@@ -26,6 +26,12 @@ internal sealed class EndTxnHandler(TransactionService transactions) : RequestHa
         }
 
         var movesEpoch = context.Version >= MovingVersionMin;
+        if (movesEpoch)
+        {
+            // An older request is a repeated one then. It must not wait, since it could end the next transaction.
+            await transactions.WaitForMarkersAsync(request.TransactionalId).ConfigureAwait(false);
+        }
+
         var response = await transactions
             .DecideAsync<EndTxnResponse>(
                 request.TransactionalId,

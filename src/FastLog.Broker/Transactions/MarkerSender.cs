@@ -39,9 +39,12 @@ internal sealed class MarkerSender(
         }
     }
 
-    /// <summary>Completes when the shard has heard that the markers of an id are written, or this broker has given them
-    /// up. Null when none are under way.</summary>
-    public Task? FindEnding(string transactionalId) => _endings.GetValueOrDefault(transactionalId)?.Task;
+    /// <summary>Waits until the shard has heard that the markers of an id are written, or this broker has given them
+    /// up, for at most <c>add.partitions.to.txn.retry.backoff.max.ms</c>. Returns at once if none are under way.
+    /// </summary>
+    public Task WaitForEndAsync(string transactionalId) => _endings.TryGetValue(transactionalId, out var ending)
+        ? context.WaitAsync(ending.Task, context.Node.Config.Transactions.AddPartitionsBackoffMsMax)
+        : Task.CompletedTask;
 
     private static WriteTxnMarkersRequest ToRequest(TransactionMarker marker, List<TopicPartition> partitions)
     {

@@ -27,27 +27,39 @@ internal sealed class ProduceAdmission(bool isChecked, bool movesEpoch = false)
     public TransactionalProducer Producer { get; init; }
 
     /// <summary>Whether there are partitions to ask for.</summary>
-    public bool MustAsk => _entries.Count > 0;
+    public bool MustAsk { get; private set; }
 
     /// <summary>The partitions to ask for.</summary>
-    public IReadOnlyList<TopicPartition> Partitions => [.. _entries.Keys];
+    public IReadOnlyList<TopicPartition> Partitions => [.. Asked.Select(entry => KeyOf(entry.Partition))];
+
+    private IEnumerable<Entry> Asked => _entries.Values.Where(entry => entry.IsAsked);
 
     /// <summary>The transaction of a batch is not open in its partition's log.</summary>
-    public void Add(Partition partition, in RecordBatchHeader header) =>
-        _entries[KeyOf(partition)] = new Entry(partition, header);
+    public void Add(Partition partition, in RecordBatchHeader header)
+    {
+        _entries[KeyOf(partition)] = new Entry(partition, header) { IsAsked = true };
+        MustAsk = true;
+    }
+
+    /// <summary>The same, but the coordinator has confirmed the partition since the guard was taken.</summary>
+    public void AddConfirmed(Partition partition, in RecordBatchHeader header, TransactionGuard guard) =>
+        _entries.TryAdd(KeyOf(partition), new Entry(partition, header) { Guard = guard });
 
     /// <summary>A partition is not led here. Should it be by the time of the append, nobody has asked for it.</summary>
     public void AddNotLed(TopicPartition partition) => (_notLed ??= []).Add(partition);
 
-    /// <summary>Takes the guards of all partitions; the coordinator is to be asked after.</summary>
+    /// <summary>Takes the guards of the partitions to ask for; the coordinator is to be asked after.</summary>
     public void TakeGuards()
     {
-        foreach (var entry in _entries.Values)
+        foreach (var entry in Asked)
         {
-            entry.Guard = entry.Partition.GuardTransaction(
-                entry.Header.ProducerId, entry.Header.ProducerEpoch, entry.Header.BaseSequence, movesEpoch);
+            entry.Guard = GuardNow(entry);
         }
     }
+
+    /// <summary>Whether no marker has taken a guard away. An earlier batch may have used it.</summary>
+    public bool AreGuardsValid() =>
+        Asked.All(entry => GuardNow(entry) is var now && (now == entry.Guard || now == TransactionGuard.Opened));
 
     /// <summary>The coordinator's answer.</summary>
     public void Answer(TopicPartition partition, ErrorCode error) => _entries[partition].Error = error;
@@ -67,13 +79,19 @@ internal sealed class ProduceAdmission(bool isChecked, bool movesEpoch = false)
 
     private static TopicPartition KeyOf(Partition partition) => new(partition.Topic, partition.Index);
 
-    private Entry? Find(Partition partition) => MustAsk ? _entries.GetValueOrDefault(KeyOf(partition)) : null;
+    private Entry? Find(Partition partition) =>
+        _entries.Count > 0 ? _entries.GetValueOrDefault(KeyOf(partition)) : null;
+
+    private TransactionGuard GuardNow(Entry entry) => entry.Partition.GuardTransaction(
+        entry.Header.ProducerId, entry.Header.ProducerEpoch, entry.Header.BaseSequence, movesEpoch);
 
     private sealed class Entry(Partition partition, RecordBatchHeader header)
     {
         public Partition Partition { get; } = partition;
 
         public RecordBatchHeader Header { get; } = header;
+
+        public bool IsAsked { get; init; }
 
         public TransactionGuard? Guard { get; set; }
 

@@ -1,4 +1,5 @@
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Producers;
 using FastLog.Cluster.Node;
 using FastLog.Coordination.Transactions;
 using FastLog.Protocol;
@@ -24,7 +25,9 @@ internal sealed class ProduceGate(IBrokerNode node, TransactionPartitions partit
     /// <param name="request">The request.</param>
     /// <param name="version">Its version.</param>
     /// <param name="refusals">The topics that are not written to; null for none.</param>
-    public ProduceAdmission Look(ProduceRequest request, short version, ProduceRefusals? refusals)
+    /// <param name="usual">What the transactions of its connection write to.</param>
+    public ProduceAdmission Look(
+        ProduceRequest request, short version, ProduceRefusals? refusals, UsualPartitions usual)
     {
         var movesEpoch = version >= AddingVersionMin;
         var isChecked = movesEpoch || node.Config.Transactions.IsVerificationEnabled;
@@ -51,16 +54,23 @@ internal sealed class ProduceGate(IBrokerNode node, TransactionPartitions partit
                     return ProduceAdmission.OfSeveralProducers;
                 }
 
-                var partition = node.Replicas.Find(topic.Name, data.Index);
-                if (!isChecked || (partition is not null && IsOpen(partition, header, movesEpoch)))
+                var partition = isChecked ? node.Replicas.Find(topic.Name, data.Index) : null;
+                var guard = partition?.GuardTransaction(
+                    header.ProducerId, header.ProducerEpoch, header.BaseSequence, movesEpoch);
+                if (!isChecked || guard == TransactionGuard.Opened)
                 {
                     continue;
                 }
 
+                var key = new TopicPartition(topic.Name, data.Index);
                 admission ??= new ProduceAdmission(isChecked: true, movesEpoch) { Producer = producer };
                 if (partition is null)
                 {
-                    admission.AddNotLed(new TopicPartition(topic.Name, data.Index));
+                    admission.AddNotLed(key);
+                }
+                else if (!movesEpoch && usual.Use(key, guard!, partition.LeaderEpoch))
+                {
+                    admission.AddConfirmed(partition, header, guard!);
                 }
                 else
                 {
@@ -75,21 +85,46 @@ internal sealed class ProduceGate(IBrokerNode node, TransactionPartitions partit
     /// <summary>Asks the coordinator for the partitions that the transaction is not open in.</summary>
     /// <param name="admission">What <see cref="Look"/> gave; takes the answers.</param>
     /// <param name="version">The version of the produce.</param>
-    public async Task AskAsync(ProduceAdmission admission, short version)
+    /// <param name="usual">Further partitions to verify with the same question; null for none.</param>
+    public async Task AskAsync(ProduceAdmission admission, short version, UsualPartitions? usual)
     {
-        var asked = admission.Partitions;
+        var (asked, isVerifyOnly) = (admission.Partitions, version < AddingVersionMin);
+        var guesses = isVerifyOnly && usual is not null ? Guard(usual.Guess().Except(asked), admission.Producer) : [];
         var errors = await partitions
-            .AskAsync(admission.Producer, asked, isVerifyOnly: version < AddingVersionMin, admission.TakeGuards)
+            .AskAsync(
+                admission.Producer,
+                [.. asked, .. guesses.Select(guess => guess.Partition)],
+                isVerifyOnly,
+                admission.TakeGuards,
+                admission.AreGuardsValid)
             .ConfigureAwait(false);
         for (var i = 0; i < asked.Count; i++)
         {
             admission.Answer(asked[i], InProduce(version, errors[i]));
         }
+
+        foreach (var (guess, error) in guesses.Zip(errors.Skip(asked.Count)))
+        {
+            if (error == ErrorCode.None)
+            {
+                usual!.Confirm(guess.Partition, guess.Guard, guess.LeaderEpoch);
+            }
+        }
     }
 
-    private static bool IsOpen(Partition partition, in RecordBatchHeader header, bool movesEpoch) =>
-        partition.GuardTransaction(header.ProducerId, header.ProducerEpoch, header.BaseSequence, movesEpoch)
-            == TransactionGuard.Opened;
+    /// <summary>Takes the guards of those partitions that are led here and have no open transaction of a producer. No
+    /// sequence is known yet: the batch lowers the guard's when it comes.</summary>
+    private List<Guess> Guard(IEnumerable<TopicPartition> keys, TransactionalProducer producer) =>
+    [
+        .. from key in keys
+           let partition = node.Replicas.Find(key.Topic, key.Partition)
+           where partition is not null
+           let leaderEpoch = partition.LeaderEpoch
+           let guard = partition.GuardTransaction(
+               producer.ProducerId, producer.ProducerEpoch, baseSequence: int.MaxValue, movesEpoch: false)
+           where guard != TransactionGuard.Opened
+           select new Guess(key, guard, leaderEpoch),
+    ];
 
     /// <summary>The coordinator's errors as producers know them.</summary>
     private static ErrorCode InProduce(short version, ErrorCode error) => error switch
@@ -103,4 +138,6 @@ internal sealed class ProduceGate(IBrokerNode node, TransactionPartitions partit
         ErrorCode.OperationNotAttempted => ErrorCode.NotEnoughReplicas,
         _ => error,
     };
+
+    private sealed record Guess(TopicPartition Partition, TransactionGuard Guard, int LeaderEpoch);
 }

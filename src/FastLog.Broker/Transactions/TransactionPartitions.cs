@@ -62,6 +62,18 @@ internal sealed class TransactionPartitions(
     }
 
     /// <summary>
+    /// Adds partitions for a client, as its coordinator. A request that comes before the last markers are written waits
+    /// for them, because the client would sleep after CONCURRENT_TRANSACTIONS.
+    /// </summary>
+    /// <returns>An error for each partition, in their order.</returns>
+    public async Task<ErrorCode[]> AddForClientAsync(
+        TransactionalProducer producer, IReadOnlyList<TopicPartition> partitions)
+    {
+        await markers.WaitForEndAsync(producer.TransactionalId).ConfigureAwait(false);
+        return await AnswerAsync(producer, partitions, isVerifyOnly: false).ConfigureAwait(false);
+    }
+
+    /// <summary>
     /// Asks the transaction's coordinator. While it still writes the markers of the transaction before, this waits
     /// or asks again for a moment: a producer would wait longer before it comes again.
     /// </summary>
@@ -71,12 +83,14 @@ internal sealed class TransactionPartitions(
     /// <param name="takeGuards">
     /// Called each time before it is asked: a marker that comes in between takes away the guards of before.
     /// </param>
+    /// <param name="areGuardsValid">Tells whether no marker has done so.</param>
     /// <returns>An error for each partition, in their order.</returns>
     public async Task<ErrorCode[]> AskAsync(
         TransactionalProducer producer,
         IReadOnlyList<TopicPartition> partitions,
         bool isVerifyOnly,
-        Action takeGuards)
+        Action takeGuards,
+        Func<bool> areGuardsValid)
     {
         var config = context.Node.Config.Transactions;
         var question = new Question<AddPartitionsToTxnResponse, ErrorCode[]>(
@@ -85,15 +99,21 @@ internal sealed class TransactionPartitions(
             response => Read(response, partitions),
             error => All(partitions, error),
             TimeoutMs);
-        if (!isVerifyOnly && markers.FindEnding(producer.TransactionalId) is { } ending)
+        if (!isVerifyOnly)
         {
             // The shortest pause of a timer is longer than the markers take.
-            await ending
-                .WaitAsync(TimeSpan.FromMilliseconds(config.AddPartitionsBackoffMs), context.Time)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await markers.WaitForEndAsync(producer.TransactionalId).ConfigureAwait(false);
         }
 
-        return await context.RepeatAsync(
+        var answer = await RepeatAsync().ConfigureAwait(false);
+
+        // The marker of the transaction before may have overtaken the question, and all of them are written by now. A
+        // producer that adds its partitions itself has waited for them, so a marker shows that its batch is late.
+        return !isVerifyOnly && answer.Contains(ErrorCode.None) && !areGuardsValid()
+            ? await RepeatAsync().ConfigureAwait(false)
+            : answer;
+
+        Task<ErrorCode[]> RepeatAsync() => context.RepeatAsync(
             // Markers mostly take a millisecond or two, and a producer of small transactions waits for them with each.
             new Backoff(FirstMs: 1, config.AddPartitionsBackoffMs, config.AddPartitionsBackoffMsMax),
             () =>
@@ -101,7 +121,7 @@ internal sealed class TransactionPartitions(
                 takeGuards();
                 return context.AskCoordinatorAsync(InternalTopics.TransactionState, producer.TransactionalId, question);
             },
-            errors => !errors.Contains(ErrorCode.ConcurrentTransactions)).ConfigureAwait(false);
+            errors => !errors.Contains(ErrorCode.ConcurrentTransactions));
     }
 
     private static ErrorCode[] All(IReadOnlyList<TopicPartition> partitions, ErrorCode error) =>

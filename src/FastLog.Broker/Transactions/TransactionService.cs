@@ -15,6 +15,7 @@ namespace FastLog.Broker.Transactions;
 internal sealed class TransactionService
 {
     private readonly ProducerIds _producerIds;
+    private readonly MarkerSender _markers;
 
     public TransactionService(
         CoordinatorContext context, TransactionConfig config, GroupCoordinator groups, ProducerIds producerIds)
@@ -22,15 +23,15 @@ internal sealed class TransactionService
         var node = context.Node;
         _producerIds = producerIds;
         MarkerWriter = new MarkerWriter(context, groups);
-        var markers = new MarkerSender(context, MarkerWriter, () => Coordinator!.Shards);
+        _markers = new MarkerSender(context, MarkerWriter, () => Coordinator!.Shards);
         var options = new TransactionCoordinatorOptions
         {
             TimeoutMsMax = config.TimeoutMsMax,
             IdExpirationMs = config.IdExpirationMs,
             MayWriteFlexible = () => node.Image.Features.GetValueOrDefault(FeatureLevels.TransactionVersion) > 0,
         };
-        Coordinator = new(options, markers.Send, context.RunnerOptions("transactions", CompressionType.None));
-        Partitions = new TransactionPartitions(context, Coordinator, markers);
+        Coordinator = new(options, _markers.Send, context.RunnerOptions("transactions", CompressionType.None));
+        Partitions = new TransactionPartitions(context, Coordinator, _markers);
     }
 
     /// <summary>The coordinator.</summary>
@@ -41,6 +42,9 @@ internal sealed class TransactionService
 
     /// <summary>Makes partitions part of transactions, wherever those are coordinated.</summary>
     public TransactionPartitions Partitions { get; }
+
+    /// <inheritdoc cref="MarkerSender.WaitForEndAsync"/>
+    public Task WaitForMarkersAsync(string transactionalId) => _markers.WaitForEndAsync(transactionalId);
 
     /// <summary>Asks the shard that keeps a transactional id, which may need a new producer id.</summary>
     /// <param name="transactionalId">The id.</param>

@@ -117,7 +117,8 @@ internal sealed class TxnOffsetCommitHandler(
                 producer,
                 [new TopicPartition(partition.Topic, partition.Index)],
                 isVerifyOnly: !adds,
-                () => guard = TakeGuard())
+                () => guard = TakeGuard(),
+                () => guard == TakeGuard())
             .ConfigureAwait(false);
         return (guard, InOffsetCommit(version, errors[0]));
 

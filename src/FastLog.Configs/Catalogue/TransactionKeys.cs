@@ -34,8 +34,8 @@ internal static class TransactionKeys
             "Let producers take part in the two-phase commit of an outside coordinator (KIP-939).")
             .WithoutEffect("no stable version of the protocol asks for it"),
         IntKey("add.partitions.to.txn.retry.backoff.ms", "20", AtLeast(1), High, ReadOnly,
-            "Initial backoff between attempts to add a partition to a transaction.").Used(),
+            "Longest pause between a broker's attempts to add a partition to a transaction.").Used(),
         IntKey("add.partitions.to.txn.retry.backoff.max.ms", "100", AtLeast(0), High, ReadOnly,
-            "Maximum backoff between attempts to add a partition to a transaction.").Used(),
+            "How long a request waits for the markers of its producer's previous transaction.").Used(),
     ];
 }
