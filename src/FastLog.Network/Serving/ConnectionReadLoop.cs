@@ -151,8 +151,8 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
             }
 
             PendingResponse response = context.RentResponse();
-            var stream = context.Processor.StreamOf(frame);
-            Admission admission = _queue.TryAdd(response, stream, frame.Length, _partialBytes, _claim.IsOpen);
+            Admission admission = _queue.TryAdd(
+                response, context.Processor.StreamOf(frame), frame.Length, _partialBytes, _claim.IsOpen);
             if (admission != Admission.Admitted)
             {
                 context.Recycle(response);
@@ -161,8 +161,9 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
 
             _partialBytes = 0;
             requests++;
-            connection.QuickAcks.OnRequest(frame.Length, mayOverlap: stream is not null, connection.BytesSent);
+            var sentBytes = connection.BytesSent;
             bool goesOn = Process(frame, response);
+            connection.QuickAcks.OnRequest(frame.Length, _queue.MayOverlap, sentBytes);
             context.Arrivals.Release(_claim);
             if (!goesOn)
             {

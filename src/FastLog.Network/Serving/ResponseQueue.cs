@@ -79,6 +79,9 @@ internal sealed partial class ResponseQueue(Connection connection, RequestBytesB
 
     public bool IsMuted => Volatile.Read(ref _mutesCount) > 0;
 
+    /// <summary>Whether a request behind the last one could start before that is finished. For the read loop.</summary>
+    public bool MayOverlap => _stream is not null;
+
     /// <summary>Whether the read loop waits here. It does not notice then that the peer closed the
     /// connection.</summary>
     public bool IsReaderWaiting
