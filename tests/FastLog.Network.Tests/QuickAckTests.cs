@@ -31,6 +31,14 @@ public sealed class QuickAckTests
     }
 
     [Fact]
+    public void A_send_that_was_under_way_may_not_have_acknowledged_a_request()
+    {
+        _acks.OnRequest(Short, mayOverlap: true, sentBytes: null);
+
+        Assert.True(_acks.TakeDue(isInRequest: false, isSending: false, sentBytes: 100));
+    }
+
+    [Fact]
     public void A_request_in_many_receives_costs_one_call_for_each_send()
     {
         for (var receive = 0; receive < 1000; receive++)

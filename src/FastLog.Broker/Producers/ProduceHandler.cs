@@ -70,9 +70,11 @@ internal sealed partial class ProduceHandler(
         (produce.Admission, produce.Refusals, produce.HasSeveralDisks) = (admission, refusals, HasSeveralDisks);
         if (admission.MustAsk || !context.State.Line.IsEmpty)
         {
-            if (produce.IsTransactional)
+            var line = context.State.Line;
+            line.HasTransactions = produce.IsTransactional || (line.HasTransactions && !line.IsEmpty);
+            if (line.HasTransactions)
             {
-                // The produce stands for this request, and is sent away with a coordinator that hangs.
+                // The line stands for this request, and is sent away with a coordinator that hangs.
                 context.State.LastApi = ApiKey.AddPartitionsToTxn;
             }
 

@@ -17,6 +17,9 @@ internal sealed class ProduceLine
 
     public bool IsEmpty => Last.IsCompleted;
 
+    /// <summary>Whether one of those in the line may wait for a coordinator.</summary>
+    public bool HasTransactions { get; set; }
+
     /// <summary>How many have joined since the line was empty.</summary>
     public int JoinedCount { get; private set; }
 

@@ -20,16 +20,16 @@ internal sealed class UsualPartitions
     /// <summary>A batch is about to open a transaction in a partition.</summary>
     /// <param name="partition">The partition.</param>
     /// <param name="guard">Its guard now. A marker would have replaced the one that was confirmed.</param>
-    /// <param name="leaderEpoch">The epoch in which it is led here.</param>
+    /// <param name="epochs">Those of its leader and of the coordinator. A replaced coordinator may have answered.</param>
     /// <returns>Whether the coordinator has confirmed the partition since that guard was taken.</returns>
-    public bool Use(TopicPartition partition, TransactionGuard guard, int leaderEpoch)
+    public bool Use(TopicPartition partition, TransactionGuard guard, (int Leader, int Coordinator) epochs)
     {
         lock (_lock)
         {
             if (_entries.TryGetValue(partition, out var entry))
             {
                 entry.GuessesCount = 0;
-                return entry.Confirmed == (guard, leaderEpoch);
+                return entry.Confirmed == (guard, epochs);
             }
 
             if (_entries.Count < CountMax)
@@ -60,11 +60,11 @@ internal sealed class UsualPartitions
 
     /// <summary>The coordinator, which was asked after the guard was taken, has a partition in the transaction.
     /// </summary>
-    public void Confirm(TopicPartition partition, TransactionGuard guard, int leaderEpoch)
+    public void Confirm(TopicPartition partition, TransactionGuard guard, (int Leader, int Coordinator) epochs)
     {
         lock (_lock)
         {
-            _entries.GetValueOrDefault(partition)?.Confirmed = (guard, leaderEpoch);
+            _entries.GetValueOrDefault(partition)?.Confirmed = (guard, epochs);
         }
     }
 
@@ -72,6 +72,6 @@ internal sealed class UsualPartitions
     {
         public int GuessesCount { get; set; }
 
-        public (TransactionGuard? Guard, int LeaderEpoch) Confirmed { get; set; }
+        public (TransactionGuard? Guard, (int Leader, int Coordinator) Epochs) Confirmed { get; set; }
     }
 }

@@ -1,7 +1,9 @@
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Coordinators;
 using FastLog.Broker.Producers;
 using FastLog.Cluster.Node;
 using FastLog.Coordination.Transactions;
+using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
@@ -68,7 +70,7 @@ internal sealed class ProduceGate(IBrokerNode node, TransactionPartitions partit
                 {
                     admission.AddNotLed(key);
                 }
-                else if (!movesEpoch && usual.Use(key, guard!, partition.LeaderEpoch))
+                else if (!movesEpoch && usual.Use(key, guard!, EpochsOf(partition, request.TransactionalId!)))
                 {
                     admission.AddConfirmed(partition, header, guard!);
                 }
@@ -98,6 +100,13 @@ internal sealed class ProduceGate(IBrokerNode node, TransactionPartitions partit
                 admission.TakeGuards,
                 admission.AreGuardsValid)
             .ConfigureAwait(false);
+        if (guesses.Count > 0 && errors[0] == ErrorCode.OperationNotAttempted)
+        {
+            // The coordinator may have refused the question for a guess, whose topic is deleted.
+            await AskAsync(admission, version, usual: null).ConfigureAwait(false);
+            return;
+        }
+
         for (var i = 0; i < asked.Count; i++)
         {
             admission.Answer(asked[i], InProduce(version, errors[i]));
@@ -107,7 +116,7 @@ internal sealed class ProduceGate(IBrokerNode node, TransactionPartitions partit
         {
             if (error == ErrorCode.None)
             {
-                usual!.Confirm(guess.Partition, guess.Guard, guess.LeaderEpoch);
+                usual!.Confirm(guess.Partition, guess.Guard, guess.Epochs);
             }
         }
     }
@@ -119,12 +128,19 @@ internal sealed class ProduceGate(IBrokerNode node, TransactionPartitions partit
         .. from key in keys
            let partition = node.Replicas.Find(key.Topic, key.Partition)
            where partition is not null
-           let leaderEpoch = partition.LeaderEpoch
+           let epochs = EpochsOf(partition, producer.TransactionalId)
            let guard = partition.GuardTransaction(
                producer.ProducerId, producer.ProducerEpoch, baseSequence: int.MaxValue, movesEpoch: false)
            where guard != TransactionGuard.Opened
-           select new Guess(key, guard, leaderEpoch),
+           select new Guess(key, guard, epochs),
     ];
+
+    private (int Leader, int Coordinator) EpochsOf(Partition partition, string transactionalId)
+    {
+        var image = node.Image;
+        var state = image.PartitionOf(InternalTopics.TransactionState, transactionalId);
+        return (partition.LeaderEpoch, state is { } at ? image.FindPartition(at.Topic, at.Partition)?.LeaderEpoch ?? -1 : -1);
+    }
 
     /// <summary>The coordinator's errors as producers know them.</summary>
     private static ErrorCode InProduce(short version, ErrorCode error) => error switch
@@ -139,5 +155,5 @@ internal sealed class ProduceGate(IBrokerNode node, TransactionPartitions partit
         _ => error,
     };
 
-    private sealed record Guess(TopicPartition Partition, TransactionGuard Guard, int LeaderEpoch);
+    private sealed record Guess(TopicPartition Partition, TransactionGuard Guard, (int Leader, int Coordinator) Epochs);
 }

@@ -74,8 +74,8 @@ internal sealed class TransactionPartitions(
     }
 
     /// <summary>
-    /// Asks the transaction's coordinator. While it still writes the markers of the transaction before, this waits
-    /// or asks again for a moment: a producer would wait longer before it comes again.
+    /// Asks the transaction's coordinator. While it still writes the markers of the transaction before, a broker that adds
+    /// partitions waits or asks again for a moment: a producer would wait longer before it comes again.
     /// </summary>
     /// <param name="producer">Whose transaction.</param>
     /// <param name="partitions">The partitions.</param>
@@ -121,7 +121,9 @@ internal sealed class TransactionPartitions(
                 takeGuards();
                 return context.AskCoordinatorAsync(InternalTopics.TransactionState, producer.TransactionalId, question);
             },
-            errors => !errors.Contains(ErrorCode.ConcurrentTransactions));
+            // A batch that only needs verifying belongs to the transaction that is ending. A second question could let
+            // it into the next one.
+            errors => isVerifyOnly || !errors.Contains(ErrorCode.ConcurrentTransactions));
     }
 
     private static ErrorCode[] All(IReadOnlyList<TopicPartition> partitions, ErrorCode error) =>

@@ -161,7 +161,7 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
 
             _partialBytes = 0;
             requests++;
-            var sentBytes = connection.BytesSent;
+            long? sentBytes = _queue.IsSending ? null : connection.BytesSent;
             bool goesOn = Process(frame, response);
             connection.QuickAcks.OnRequest(frame.Length, _queue.MayOverlap, sentBytes);
             context.Arrivals.Release(_claim);

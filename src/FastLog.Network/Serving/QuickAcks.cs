@@ -15,7 +15,7 @@ internal sealed class QuickAcks
 
     // The bytes that had been sent when the last request came, if the peer may have another one behind it. At first
     // that is the end of a TLS handshake, which gets no answer.
-    private long _sentBytesAtRequest;
+    private long? _sentBytesAtRequest = 0;
     private long _sentBytesAtCall = Never;
 
     /// <summary>How often a call was due.</summary>
@@ -24,8 +24,8 @@ internal sealed class QuickAcks
     /// <summary>A request has arrived.</summary>
     /// <param name="bytes">Its size.</param>
     /// <param name="mayOverlap">Whether a request behind it could begin before it is answered.</param>
-    /// <param name="sentBytes">What the connection has sent so far.</param>
-    public void OnRequest(long bytes, bool mayOverlap, long sentBytes) =>
+    /// <param name="sentBytes">What the connection has sent so far; null while a send may have left uncounted.</param>
+    public void OnRequest(long bytes, bool mayOverlap, long? sentBytes) =>
         _sentBytesAtRequest = mayOverlap && bytes <= ShortRequestBytesMax ? sentBytes : Never;
 
     /// <summary>The connection is about to wait for bytes. Returns whether to make the call first.</summary>
@@ -34,7 +34,7 @@ internal sealed class QuickAcks
     /// <param name="sentBytes">What the connection has sent so far; read after <paramref name="isSending"/>.</param>
     public bool TakeDue(bool isInRequest, bool isSending, long sentBytes)
     {
-        var mayPeerWait = isInRequest || sentBytes == _sentBytesAtRequest;
+        var mayPeerWait = isInRequest || sentBytes == (_sentBytesAtRequest ?? sentBytes);
 
         // One call lasts until the next send.
         if (!mayPeerWait || (sentBytes == _sentBytesAtCall && !isSending))

@@ -97,6 +97,15 @@ public sealed class TransactionWaitsTests : IAsyncDisposable
         Assert.Equal(ErrorCode.ConcurrentTransactions, _producer.End(isCommit: true, OldEnd));
     }
 
+    [Fact]
+    public async Task A_late_batch_of_an_ending_transaction_is_refused_and_not_kept_for_the_next()
+    {
+        await StartAsync();
+        CommitWithoutMarkers(OldEnd);
+
+        Assert.Equal(ErrorCode.NotEnoughReplicas, _producer.Produce(_client, "t", "late", OldProduce, partition: 0));
+    }
+
     [Theory]
     [InlineData(OldProduce)]
     [InlineData(NewProduce)]
