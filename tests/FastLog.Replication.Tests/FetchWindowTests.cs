@@ -35,7 +35,7 @@ public sealed class FetchWindowTests
     [Theory]
     [InlineData(0.2, 0.1, 1)]
     [InlineData(2, 5, 1)]
-    [InlineData(2, 1, 5)]
+    [InlineData(2, 1, 3)]
     [InlineData(20, 1, FetchWindow.FetchesMax)]
     [InlineData(-1, 0, 1)]
     public void Fetches_cover_a_round_trip_that_is_longer_than_a_sync(double roundTripMs, double syncMs, int count)
@@ -77,6 +77,19 @@ public sealed class FetchWindowTests
         FetchAndAnswer(roundTripMs: 0.1);
 
         Assert.Equal((FetchWindow.Never, _now), (NextFetchAt(), NextFetchAt(hasNews: true)));
+    }
+
+    [Fact]
+    public void The_fetch_that_replaces_an_answer_leaves_with_the_news_of_its_quick_sync()
+    {
+        FetchAndAnswer(roundTripMs: 2);
+        _window.OnFetch(_now);
+        _window.OnFetch(_now);
+        Assert.Equal(FetchWindow.Never, NextFetchAt());
+
+        Sync(afterMs: 1);
+
+        Assert.True(NextFetchAt(hasNews: true) <= _now);
     }
 
     [Fact]

@@ -168,7 +168,7 @@ internal sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCach
         (partition.StreamStartOffset, partition.StreamEndOffset) = (read.Target.FetchOffset, read.NextOffset);
         if (read.Records.SizeInBytes > 0)
         {
-            read.InSession!.OnSent(read.NextOffset, read.Partition!.Log.EpochOf(read.NextOffset - 1));
+            read.InSession!.OnSent(read.NextOffset, read.Partition!.Replica.Log.EpochOf(read.NextOffset - 1));
         }
     }
 

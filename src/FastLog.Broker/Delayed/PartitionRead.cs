@@ -50,7 +50,7 @@ internal struct PartitionRead
     /// committed.</summary>
     public readonly bool AwaitsHighWatermark(bool isFollower) =>
         isFollower && Error == ErrorCode.None && ToldHighWatermark < Target.FetchOffset
-        && Partition!.Followers is { AreReadable: true };
+        && Partition!.HasReadableFollowers;
 
     /// <summary>Waits for what the last read lacked; false when that has come already.</summary>
     public readonly bool TryWait(IOffsetWaiter waiter, ReadIsolation isolation) =>

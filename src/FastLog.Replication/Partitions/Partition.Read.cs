@@ -165,6 +165,9 @@ public sealed partial class Partition
     /// <summary>The idempotent producers that the log knows.</summary>
     public IReadOnlyList<ActiveProducer> ActiveProducers() => Log.ActiveProducers();
 
+    /// <summary>Whether consumers may be sent to the followers (KIP-392).</summary>
+    internal bool HasReadableFollowers => Followers is { AreReadable: true };
+
     /// <summary>Whether the metadata has a replica in the ISR.</summary>
     internal bool IsInSync(int replicaId) => Replica.Image.Isr.Contains(replicaId);
 

@@ -18,7 +18,7 @@ internal sealed class FetchWindow(int fetchesMax = FetchWindow.FetchesMax)
     public static readonly TimeSpan Never = TimeSpan.MaxValue;
 
     // More answers than one in this time cost more processor time than they save waiting.
-    private static readonly TimeSpan GapMin = TimeSpan.FromMicroseconds(500);
+    private static readonly TimeSpan GapMin = TimeSpan.FromMilliseconds(1);
 
     // A tiny commit takes about this long, so its record should not wait longer for the sync of other records.
     private static readonly TimeSpan SlowSync = TimeSpan.FromMilliseconds(2);
@@ -83,10 +83,16 @@ internal sealed class FetchWindow(int fetchesMax = FetchWindow.FetchesMax)
             return now;
         }
 
+        // While syncs are quick, the fetch that replaces an answer waits for that sync, and so saves a report.
+        var isSlow = now < _slowUntil;
+        if (!isSlow && PendingCount + _unsyncedCount >= wantedCount)
+        {
+            return Never;
+        }
+
         // Fetches that left together would come back together, and leave the leader without one for a round trip.
-        return wantedCount > 1 ? _sentAt + (_roundTrip / wantedCount)
-            : now < _slowUntil ? _sentAt + SlowSync
-            : Never;
+        var gap = _roundTrip / wantedCount;
+        return _sentAt + (isSlow && gap < SlowSync ? SlowSync : gap);
     }
 
     /// <summary>A fetch has left.</summary>
