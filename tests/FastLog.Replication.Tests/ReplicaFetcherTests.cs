@@ -356,7 +356,8 @@ public sealed partial class ReplicaFetcherTests : IAsyncLifetime
         }
     }
 
-    private sealed record Fetch(long Offset, long DurableOffset, int StreamNumber, int WaitMsMax, FetchResponse Response)
+    private sealed record Fetch(
+        long Offset, long DurableOffset, int StreamNumber, int WaitMsMax, FetchResponse Response)
     {
         public TaskCompletionSource Answered { get; } = new();
 

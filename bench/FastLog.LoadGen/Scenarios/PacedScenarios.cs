@@ -39,8 +39,8 @@ internal static class PacedScenarios
         let rate = cap * percent / 100.0
         select scenario with { Title = $"{rate:0.##} MB/s, {scenario.Title}", Load = Usual with { Offered = rate } };
 
-    /// <summary>Adds the bystanders and their goals to a scenario that has a disturbance. Three calm nodes get them too,
-    /// which shows what replication alone costs them.</summary>
+    /// <summary>Adds the bystanders and their goals to a scenario that has a disturbance. Three calm nodes get them
+    /// too, which shows what replication alone costs them.</summary>
     public static Scenario WithBystanders(Scenario scenario, int cap) => scenario.Name == Rates
         ? scenario
         : scenario with

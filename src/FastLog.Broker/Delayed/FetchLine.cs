@@ -35,7 +35,7 @@ internal sealed class FetchLine : IThreadPoolWorkItem
         }
     }
 
-    /// <summary>A request has arrived. If its session is not the one of the waiting fetches, they wait in vain.</summary>
+    /// <summary>A request has arrived. The fetches of any other session would wait in vain.</summary>
     public void OnRequest(FetchSession? session)
     {
         if (session is null || session != _session)

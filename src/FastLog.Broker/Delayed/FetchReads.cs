@@ -139,7 +139,8 @@ internal sealed class FetchReads
     /// <param name="replicas">Where the partitions are.</param>
     /// <param name="limits">Those of the fetch.</param>
     /// <param name="sentOffset">Where the next answer begins. It says nothing about the follower's disk.</param>
-    public static void TellLeader(ref PartitionRead read, ReplicaRegistry replicas, in FetchLimits limits, long sentOffset)
+    public static void TellLeader(
+        ref PartitionRead read, ReplicaRegistry replicas, in FetchLimits limits, long sentOffset)
     {
         Locate(ref read, replicas, limits);
         if (read.Error != ErrorCode.None || read.Partition is not { } partition)

@@ -28,7 +28,11 @@ internal sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCach
     /// <param name="limits">Those of the fetch.</param>
     /// <param name="waited">For a follower that streams, how long ago its fetch arrived.</param>
     public void Send(
-        in RequestContext context, in FetchContext session, FetchReads reads, in FetchLimits limits, TimeSpan waited = default)
+        in RequestContext context,
+        in FetchContext session,
+        FetchReads reads,
+        in FetchLimits limits,
+        TimeSpan waited = default)
     {
         var response = _messages.Get();
         response.Reset();

@@ -149,7 +149,7 @@ internal sealed class FetchHandler : RequestHandler
 
         if (request.IsReport || context.State.FetchLine is { IsEmpty: false })
         {
-            throw new ProtocolException("only a follower that streams may send reports or have several fetches waiting");
+            throw new ProtocolException("only a follower that streams may report or have several fetches waiting");
         }
 
         context.Response.HoldFollowing();

@@ -20,7 +20,7 @@ internal sealed class UsualPartitions
     /// <summary>A batch is about to open a transaction in a partition.</summary>
     /// <param name="partition">The partition.</param>
     /// <param name="guard">Its guard now. A marker would have replaced the one that was confirmed.</param>
-    /// <param name="epochs">Those of its leader and of the coordinator. A replaced coordinator may have answered.</param>
+    /// <param name="epochs">Those of its leader and of the coordinator, which may have been replaced since.</param>
     /// <returns>Whether the coordinator has confirmed the partition since that guard was taken.</returns>
     public bool Use(TopicPartition partition, TransactionGuard guard, (int Leader, int Coordinator) epochs)
     {

@@ -139,7 +139,8 @@ internal sealed class ProduceGate(IBrokerNode node, TransactionPartitions partit
     {
         var image = node.Image;
         var state = image.PartitionOf(InternalTopics.TransactionState, transactionalId);
-        return (partition.LeaderEpoch, state is { } at ? image.FindPartition(at.Topic, at.Partition)?.LeaderEpoch ?? -1 : -1);
+        var coordinated = state is { } at ? image.FindPartition(at.Topic, at.Partition) : null;
+        return (partition.LeaderEpoch, coordinated?.LeaderEpoch ?? -1);
     }
 
     /// <summary>The coordinator's errors as producers know them.</summary>

@@ -74,8 +74,8 @@ internal sealed class TransactionPartitions(
     }
 
     /// <summary>
-    /// Asks the transaction's coordinator. While it still writes the markers of the transaction before, a broker that adds
-    /// partitions waits or asks again for a moment: a producer would wait longer before it comes again.
+    /// Asks the transaction's coordinator. While it still writes the markers of the transaction before, a broker that
+    /// adds partitions waits or asks again for a moment: a producer would wait longer before it comes again.
     /// </summary>
     /// <param name="producer">Whose transaction.</param>
     /// <param name="partitions">The partitions.</param>

@@ -47,7 +47,8 @@ internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor d
 
     /// <summary>Whether the last answer was so large that the next one should travel during its sync. Each further
     /// answer costs something for every partition in it.</summary>
-    public bool WasLarge => _appends.Count > 0 && _appends.Bytes / _appends.Count >= _context.Options.FetchAheadBytesMin;
+    public bool WasLarge =>
+        _appends.Count > 0 && _appends.Bytes / _appends.Count >= _context.Options.FetchAheadBytesMin;
 
     /// <summary>Completes when the answer's frame is free. The caller may go on upon a thread of the disk.</summary>
     /// <param name="response">The answer.</param>

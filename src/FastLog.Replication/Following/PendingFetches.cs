@@ -10,8 +10,8 @@ namespace FastLog.Replication;
 internal readonly record struct PendingFetch(
     Task<IDisposable> Answer, FetchResponse Response, TimeSpan SentAt, bool GoesOnStreaming);
 
-/// <summary>The fetches of one connection whose answers are not taken yet, in order. Only the fetcher's loop calls this.
-/// </summary>
+/// <summary>The fetches of one connection whose answers are not taken yet, in order. Only the fetcher's loop
+/// calls this.</summary>
 /// <param name="onAnswer">Called when an answer has come or the connection is lost.</param>
 internal sealed class PendingFetches(Action onAnswer)
 {

@@ -45,7 +45,9 @@ internal sealed partial class ReplicaFetcher
         var roundTrip = answeredAt - fetch.SentAt - TimeSpan.FromMicroseconds(response.WaitedMicros * 0.99);
 
         // A mirror's source counts nothing as synced, so it need not stream to be asked during a sync.
-        var isBulk = _session.IsStreaming ? response.HasMore || _writer.WasLarge : response.HasMore && _owner.IsForMirror;
+        var isBulk = _session.IsStreaming
+            ? response.HasMore || _writer.WasLarge
+            : response.HasMore && _owner.IsForMirror;
         _window.OnAnswer(_session.IsStreaming ? roundTrip : null, isBulk);
         CountBusyTime(fetch.SentAt, answeredAt, response.HasMore);
 
@@ -105,7 +107,7 @@ internal sealed partial class ReplicaFetcher
             ? new(_disk.Device.TakeTurnAsync(BacklogKind.Replicas, _disk.Device.PieceBytesOf(BacklogKind.Replicas) / 2))
             : default;
 
-    /// <summary>Shows health how old an unsynced answer is. Its end is news even when a log has failed instead.</summary>
+    /// <summary>Shows health how old an unsynced answer is. Its end is news even when a log has failed.</summary>
     private async Task WatchAsync(Task sync)
     {
         using (_owner.Progress.Begin(_disk.Path))

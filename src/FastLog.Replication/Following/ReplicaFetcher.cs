@@ -10,8 +10,8 @@ namespace FastLog.Replication;
 
 /// <summary>
 /// Fetches for many partitions of one disk from one leader over one connection. There is one for every
-/// <see cref="FetchLane"/>. A partition changes over when the other fetcher plans a request, so that nothing waits for a
-/// long poll. The loop goes on upon threads of sockets and disks, and so never blocks.
+/// <see cref="FetchLane"/>. A partition changes over when the other fetcher plans a request, so that nothing waits
+/// for a long poll. The loop goes on upon threads of sockets and disks, and so never blocks.
 /// <para>Each request tells the leader what is on the disk. <see cref="FetchWindow"/> says when the next fetch is due.
 /// A leader that streams gets a report of what has changed in between.</para>
 /// </summary>
@@ -275,7 +275,8 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
             // Not for one that changes over: this request could reach the leader last, and take back a sync's news.
             // Nor for one that begins to catch up, because its log may have to be cut.
-            var isAhead = _session.IsStreaming && lane == _lane && (lane != FetchLane.CatchUp || _session.GoesOn(follower));
+            var isAhead = _session.IsStreaming && lane == _lane
+                && (lane != FetchLane.CatchUp || _session.GoesOn(follower));
             var ownRetryAtMs = long.MaxValue;
             if (follower.IsThrottled
                 && _context.FollowerQuota.IsExceeded(options.FollowerThrottledBytesPerSecond, nowMs))

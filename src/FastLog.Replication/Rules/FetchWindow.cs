@@ -109,7 +109,8 @@ internal sealed class FetchWindow(int fetchesMax = FetchWindow.FetchesMax)
     }
 
     /// <summary>An answer waits for its sync.</summary>
-    public void OnUnsynced(long bytes) => (_unsyncedCount, _unsyncedBytes) = (_unsyncedCount + 1, _unsyncedBytes + bytes);
+    public void OnUnsynced(long bytes) =>
+        (_unsyncedCount, _unsyncedBytes) = (_unsyncedCount + 1, _unsyncedBytes + bytes);
 
     /// <summary>Such an answer is on the disk, or is no longer to be waited for.</summary>
     public void OnSynced(long bytes, TimeSpan since, TimeSpan now)

@@ -8,7 +8,7 @@ namespace FastLog.Replication;
 /// <param name="EndOffset">Where the leader's next answer begins.</param>
 internal readonly record struct PartitionStream(int Number, long EndOffset)
 {
-    /// <summary>Whether the log has taken all that came. Otherwise a new stream has to begin at the log's end.</summary>
+    /// <summary>Whether the log has taken all that came. Otherwise a new stream begins at the log's end.</summary>
     public bool GoesOnAt(long logEndOffset) => Number != 0 && EndOffset == logEndOffset;
 
     /// <summary>Whether an answer belongs to this stream.</summary>

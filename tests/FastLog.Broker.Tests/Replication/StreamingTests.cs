@@ -6,7 +6,7 @@ using FastLog.Replication.Partitions;
 
 namespace FastLog.Broker.Tests.Replication;
 
-/// <summary>The test is broker 2. Its leader streams, and has sent it two records, of which it has synced none.</summary>
+/// <summary>The test is broker 2. Its leader streams, and has sent it two records, which are not synced.</summary>
 public sealed class StreamingTests : IAsyncLifetime
 {
     private const short Version = 17;

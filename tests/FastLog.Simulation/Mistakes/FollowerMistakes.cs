@@ -74,7 +74,8 @@ internal sealed class SentForSynced : BrokerMistake
         from topic in response.Responses
         from data in topic.Partitions
         where data.StreamEndOffset > data.StreamStartOffset
-        select (leader, topic.TopicId, data.PartitionIndex, new FollowerFetch(followerId, -1, data.StreamEndOffset, 0)));
+        let fetch = new FollowerFetch(followerId, -1, data.StreamEndOffset, 0)
+        select (leader, topic.TopicId, data.PartitionIndex, fetch));
 
     public override void OnDone(NodeMachine broker)
     {

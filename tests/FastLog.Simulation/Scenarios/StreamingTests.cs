@@ -105,7 +105,7 @@ public sealed class StreamingTests
     });
 
     [Fact]
-    public void A_paused_and_replaced_leader_acknowledges_nothing_for_the_fetches_that_it_holds() => Scenario.Run(Plan, s =>
+    public void A_paused_and_replaced_leader_does_not_trust_its_waiting_fetches() => Scenario.Run(Plan, s =>
     {
         StartStreaming(s);
 
