@@ -10,6 +10,7 @@ internal sealed record IcebergConfig
     public const string BufferKey = "iceberg.writer.buffer.bytes";
     public const string WarehouseKey = "iceberg.warehouse.url";
     public const string NamespaceKey = "iceberg.namespace";
+    public const string SnapshotRetentionKey = "iceberg.snapshot.retention.ms";
     public const string RegistryKey = "iceberg.schema.registry.url";
     public const string RegistryUserKey = "iceberg.schema.registry.basic.auth.user.info";
 
@@ -28,6 +29,9 @@ internal sealed record IcebergConfig
 
     /// <summary><see cref="NamespaceKey"/>.</summary>
     public string Namespace { get; init; } = "fastlog";
+
+    /// <summary><see cref="SnapshotRetentionKey"/>.</summary>
+    public long SnapshotRetentionMs { get; init; } = TimeSpan.MillisecondsPerHour;
 
     /// <summary>How S3 is reached. Tables share these keys with tiered storage.</summary>
     public S3Config S3 { get; init; } = new();

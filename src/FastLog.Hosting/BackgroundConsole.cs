@@ -144,8 +144,8 @@ internal sealed class BackgroundConsole : IAsyncDisposable
             return null;
         }
 
-        Lazy<RequestDelegate> serve =
-            new(() => new CatalogEndpoint(_config, broker, tables.FindCatalogAsync, _log).ServeAsync);
+        Lazy<RequestDelegate> serve = new(() =>
+            new CatalogEndpoint(_config, broker, tables.FindCatalogAsync, tables.FindOldBroker, _log).ServeAsync);
         return http => serve.Value(http);
     }
 

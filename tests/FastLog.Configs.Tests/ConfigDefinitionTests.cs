@@ -67,6 +67,7 @@ public sealed class ConfigDefinitionTests
             "iceberg.namespace",
             "iceberg.schema.registry.basic.auth.user.info",
             "iceberg.schema.registry.url",
+            "iceberg.snapshot.retention.ms",
             "iceberg.warehouse.url",
             "iceberg.writer.buffer.bytes",
             "iceberg.writer.cpus",

@@ -33,6 +33,7 @@ public sealed class IcebergConfigTests
     [InlineData("iceberg.warehouse.url=/lake")]
     [InlineData("iceberg.namespace=../other")]
     [InlineData("iceberg.writer.cpus=0")]
+    [InlineData("iceberg.snapshot.retention.ms=-1")]
     [InlineData("iceberg.catalog.url=https://id:hunter2@catalog.test")]
     [InlineData("iceberg.catalog.token=hunter2")]
     [InlineData("iceberg.catalog.oauth.client.id=writer", Catalog)]

@@ -6,6 +6,7 @@ using FastLog.Configs;
 using FastLog.Protocol;
 using FastLog.Security;
 using FastLog.Security.Authentication;
+using FastLog.Security.Authentication.Scram;
 using FastLog.Security.Authorization;
 using FastLog.Security.Tls;
 
@@ -43,13 +44,22 @@ internal sealed class ClusterReaders(
     /// <summary>Whether access tokens are a login, which they are with single sign-on.</summary>
     public bool AcceptsTokens => config().SignOn is not null;
 
+    // ANONYMOUS often has rights for the sake of a listener between nodes, which others cannot reach.
+    private KafkaPrincipal? Anonymous => config().HasLogins ? null : KafkaPrincipal.Anonymous;
+
+    private IEnumerable<PlainUsers> PlainUsers =>
+        config().SaslListeners.Values.SelectMany(listener => listener.Mechanisms).Select(mechanism => mechanism.Users);
+
     /// <summary>Looks whether somebody may read. A wrong password is answered late.</summary>
     /// <param name="name">His name; null when he gives none.</param>
     /// <param name="password">His password.</param>
     /// <param name="address">Where he is.</param>
     public async Task<ReadingRight> CheckAsync(string? name, string password, IPAddress address)
     {
-        if (await LogInAsync(name, password).ConfigureAwait(false) is not { } principal)
+        var principal = name is null ? Anonymous
+            : await CheckPasswordAsync(name, password).ConfigureAwait(false) is null ? null
+            : KafkaPrincipal.User(name);
+        if (principal is null)
         {
             return ReadingRight.Unknown;
         }
@@ -64,28 +74,15 @@ internal sealed class ClusterReaders(
 
     /// <summary>Finds out who asks on an HTTP listener: by his password, or else by his certificate.</summary>
     /// <returns>Null when he must say who he is, or his password is wrong.</returns>
-    public async Task<HttpUser?> IdentifyAsync(
-        string listenerName, string? name, string password, X509Certificate2? certificate, IPAddress address)
-    {
-        var tls = config().ListenerTls;
-        KafkaPrincipal? principal = null;
-        if (name is null && certificate is not null)
-        {
-            principal = tls[listenerName].PrincipalMappingRules.PrincipalOf(certificate);
-        }
-        else if (name is not null && (config().HasLogins || authorizer is not null))
-        {
-            principal = await LogInAsync(name, password).ConfigureAwait(false);
-        }
-        else if (!config().Listeners.Any(listener =>
-            tls.GetValueOrDefault(listener.Name) is { ClientCertificates: not ClientCertificates.None }))
-        {
-            // A cluster that knows nobody takes clients that still have the password of their registry before.
-            principal = await LogInAsync(null, "").ConfigureAwait(false);
-        }
+    public Task<HttpUser?> IdentifyAsync(
+        string listenerName, string? name, string password, X509Certificate2? certificate, IPAddress address) =>
+        FindUserAsync(listenerName, name, user => CheckPasswordAsync(user, password), certificate, address);
 
-        return principal is null ? null : new HttpUser(new Requester(principal, ClientHost.Of(address)), authorizer);
-    }
+    /// <summary>Finds out who asks, by something that was made from his <see cref="HttpUser.Secret"/>.</summary>
+    /// <returns>Null unless the proof fits one of the passwords that he has now.</returns>
+    public Task<HttpUser?> IdentifyByProofAsync(
+        string listenerName, string name, Func<byte[], bool> fits, IPAddress address) =>
+        FindUserAsync(listenerName, name, user => CheckProofAsync(user, fits), certificate: null, address);
 
     /// <summary>Finds out whose an access token is, by the rules of the listener that single sign-on uses.</summary>
     /// <exception cref="AuthenticationException">The token is refused; the message says why.</exception>
@@ -103,35 +100,73 @@ internal sealed class ClusterReaders(
         return new HttpUser(new Requester(identity.Principal, ClientHost.Of(address)), authorizer);
     }
 
-    private async Task<KafkaPrincipal?> LogInAsync(string? name, string password)
+    private async Task<HttpUser?> FindUserAsync(
+        string listenerName,
+        string? name,
+        Func<string, Task<byte[]?>> findSecretAsync,
+        X509Certificate2? certificate,
+        IPAddress address)
     {
-        if (name is null)
+        var tls = config().ListenerTls;
+        KafkaPrincipal? principal = null;
+        byte[]? secret = null;
+        if (name is null && certificate is not null)
         {
-            // ANONYMOUS often has rights for the sake of a listener between nodes, which others cannot reach.
-            return config().HasLogins ? null : KafkaPrincipal.Anonymous;
+            principal = tls[listenerName].PrincipalMappingRules.PrincipalOf(certificate);
+        }
+        else if (name is not null && (config().HasLogins || authorizer is not null))
+        {
+            secret = await findSecretAsync(name).ConfigureAwait(false);
+            principal = secret is null ? null : KafkaPrincipal.User(name);
+        }
+        else if (!config().Listeners.Any(listener =>
+            tls.GetValueOrDefault(listener.Name) is { ClientCertificates: not ClientCertificates.None }))
+        {
+            // A cluster that knows nobody takes clients that still have the password of their registry before.
+            principal = Anonymous;
         }
 
-        var listeners = config().SaslListeners.Values.ToList();
-        var principal = LogIn(listeners, name, password);
-        if (principal is null)
+        return principal is null
+            ? null
+            : new HttpUser(new Requester(principal, ClientHost.Of(address)), authorizer) { Secret = secret ?? [] };
+    }
+
+    /// <returns>What is stored of the password, or null if it is wrong.</returns>
+    private Task<byte[]?> CheckPasswordAsync(string name, string password)
+    {
+        // All are asked, so that the time does not tell where a name is known.
+        byte[]? plain = null;
+        foreach (var users in PlainUsers)
         {
-            var delayMs = listeners.Select(listener => listener.FailureDelayMs).DefaultIfEmpty(FailureDelayMs).Max();
+            plain = users.Has(name, password) ? users.HashOf(name) : plain;
+        }
+
+        // Read after the check, this could be the key of a password that has just replaced the given one.
+        var scram = ScramKeysOf(name).FirstOrDefault();
+        return DelayFailureAsync(logins.Users.Check(name, password) is null ? plain : scram ?? plain);
+    }
+
+    private Task<byte[]?> CheckProofAsync(string name, Func<byte[], bool> fits) => DelayFailureAsync(
+        ScramKeysOf(name).Concat(PlainUsers.Select(users => users.HashOf(name)).OfType<byte[]>()).FirstOrDefault(fits));
+
+    // The first is the one that a password is checked against.
+    private List<byte[]> ScramKeysOf(string name) =>
+    [
+        .. new[] { ScramMechanism.Sha512, ScramMechanism.Sha256 }
+            .Select(mechanism => logins.Users.Find(mechanism, name, isToken: false))
+            .Where(user => user.Identity is not null)
+            .Select(user => user.Credential.StoredKey.ToArray()),
+    ];
+
+    private async Task<byte[]?> DelayFailureAsync(byte[]? secret)
+    {
+        if (secret is null)
+        {
+            var delayMs = config().SaslListeners.Values
+                .Select(listener => listener.FailureDelayMs).DefaultIfEmpty(FailureDelayMs).Max();
             await Task.Delay(TimeSpan.FromMilliseconds(delayMs), time).ConfigureAwait(false);
         }
 
-        return principal;
-    }
-
-    private KafkaPrincipal? LogIn(List<SaslServerOptions> listeners, string name, string password)
-    {
-        // All are asked, so that the time does not tell where a name is known.
-        var isPlain = false;
-        foreach (var mechanism in listeners.SelectMany(listener => listener.Mechanisms))
-        {
-            isPlain |= mechanism.Users.Has(name, password);
-        }
-
-        var user = logins.Users.Check(name, password);
-        return isPlain ? KafkaPrincipal.User(name) : user;
+        return secret;
     }
 }

@@ -17,6 +17,9 @@ public sealed class HttpUser
     /// <summary>Who he is.</summary>
     public KafkaPrincipal Principal => _who.Principal;
 
+    /// <summary>The hash that the cluster keeps of the password of his login; empty if none was checked.</summary>
+    internal byte[] Secret { get; init; } = [];
+
     /// <summary>Whether he may do something to a resource.</summary>
     /// <param name="operation">What.</param>
     /// <param name="type">The type of the resource.</param>

@@ -38,6 +38,11 @@ public sealed class RegistryAccess
         string listenerName, string? name, string password, X509Certificate2? certificate, IPAddress address) =>
         _readers.IdentifyAsync(listenerName, name, password, certificate, address);
 
+    /// <inheritdoc cref="ClusterReaders.IdentifyByProofAsync"/>
+    internal Task<HttpUser?> IdentifyByProofAsync(
+        string listenerName, string name, Func<byte[], bool> fits, IPAddress address) =>
+        _readers.IdentifyByProofAsync(listenerName, name, fits, address);
+
     /// <inheritdoc cref="ClusterReaders.IdentifyTokenAsync"/>
     internal Task<HttpUser> IdentifyTokenAsync(string token, IPAddress address) =>
         _readers.IdentifyTokenAsync(token, address);

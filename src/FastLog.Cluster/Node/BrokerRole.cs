@@ -265,7 +265,10 @@ internal sealed class BrokerRole : IAsyncDisposable
         }
 
         SupportedFeature[] own =
-            [FeatureLevels.ReplicaReports, FeatureLevels.Pulses, FeatureLevels.Handovers, FeatureLevels.Schemas];
+        [
+            FeatureLevels.ReplicaReports, FeatureLevels.Pulses, FeatureLevels.Handovers, FeatureLevels.Schemas,
+            FeatureLevels.SignedCatalogTokens,
+        ];
         SupportedFeature[] store = _parts.Tiering is null ? [] : [FeatureLevels.RemoteStore];
         SupportedFeature[] unsynced =
             _parts.Config.Given.TopicDefaults.FlushMessages > 1 ? [FeatureLevels.Unsynced] : [];

@@ -3,16 +3,30 @@ using FastLog.Broker.Authorization;
 using FastLog.Broker.Schemas;
 using FastLog.Configs;
 using FastLog.Http;
+using FastLog.Iceberg.Catalogs;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Logging;
 
 namespace FastLog.Hosting.Tables;
 
 /// <summary>Who asks the catalog. The logins are those of the schema registry, and its own tokens.</summary>
 /// <param name="broker">Knows the users; null in a process apart, which has none.</param>
-/// <param name="tokens">Stand for passwords.</param>
-internal sealed class CatalogLogins(RegistryAccess? broker, CatalogTokens tokens)
+/// <param name="findCatalogAsync">Gives the catalog whose ledger has the tokens' keys.</param>
+/// <param name="findOldBroker">Gives a broker that would refuse a signed token, if there is one.</param>
+/// <param name="time">The clock.</param>
+/// <param name="log">Hears of tokens that contain a password.</param>
+internal sealed class CatalogLogins(
+    RegistryAccess? broker,
+    Func<Task<OwnCatalog?>> findCatalogAsync,
+    Func<int?> findOldBroker,
+    TimeProvider time,
+    ILogger log)
 {
+    private readonly CatalogTokens _signed = new(findCatalogAsync, time);
+    private readonly EncryptedTokens _encrypted = new(findCatalogAsync, time);
+    private int _reportedBrokerId = -1;
+
     /// <summary>Null where there are no users.</summary>
     /// <exception cref="CatalogRefusal">The login is missing or wrong.</exception>
     public async Task<HttpUser?> IdentifyAsync(HttpContext http)
@@ -24,9 +38,10 @@ internal sealed class CatalogLogins(RegistryAccess? broker, CatalogTokens tokens
 
         try
         {
-            return broker.AcceptsTokens && FindToken(http.Request) is { } token && !CatalogTokens.IsOwn(token)
+            return broker.AcceptsTokens && FindToken(http.Request) is { } token
+                && !CatalogTokens.IsOwn(token) && !EncryptedTokens.IsOwn(token)
                 ? await broker.IdentifyTokenAsync(token, BasicAuthentication.Read(http.Features).Address)
-                : await CheckAsync(await ReadPasswordAsync(http), http);
+                : await CheckAsync(await ReadLoginAsync(http), http);
         }
         catch (AuthenticationException e)
         {
@@ -38,15 +53,27 @@ internal sealed class CatalogLogins(RegistryAccess? broker, CatalogTokens tokens
     /// <exception cref="CatalogRefusal">The login is missing or wrong.</exception>
     public async Task<string> GrantAsync(string? clientId, string secret, HttpContext http)
     {
-        var (name, password) = clientId is null || secret is "" ? await ReadPasswordAsync(http) : (clientId, secret);
-        if (name is null)
+        var login = clientId is null || secret is "" ? await ReadLoginAsync(http) : new Login(clientId, secret);
+        if (login.Name is not { } name)
         {
             throw CatalogRefusal.Unauthenticated(
                 "Give the name and password of a PLAIN or SCRAM user as client_id and client_secret.");
         }
 
-        await CheckAsync((name, password), http);
-        return await tokens.IssueAsync(name, password, http.RequestAborted);
+        var user = await CheckAsync(login, http);
+        if (login.Fits is not null || findOldBroker() is not { } oldId)
+        {
+            return await _signed.IssueAsync(name, user?.Secret ?? [], http.RequestAborted);
+        }
+
+        if (Interlocked.Exchange(ref _reportedBrokerId, oldId) != oldId)
+        {
+            log.LogWarning(
+                "The catalog's tokens contain the encrypted password until broker {Id} is upgraded or unregistered",
+                oldId);
+        }
+
+        return await _encrypted.IssueAsync(name, login.Password, http.RequestAborted);
     }
 
     public static string? FindToken(HttpRequest request) =>
@@ -55,25 +82,44 @@ internal sealed class CatalogLogins(RegistryAccess? broker, CatalogTokens tokens
             ? token
             : null;
 
-    private async Task<(string? Name, string Password)> ReadPasswordAsync(HttpContext http)
+    private async Task<Login> ReadLoginAsync(HttpContext http)
     {
-        if (FindToken(http.Request) is { } token && CatalogTokens.IsOwn(token))
+        switch (FindToken(http.Request))
         {
-            return await tokens.OpenAsync(token, http.RequestAborted);
+            case { } token when CatalogTokens.IsOwn(token):
+                var (claimed, fits) = await _signed.OpenAsync(token, http.RequestAborted);
+                return new Login(claimed, Password: "", fits);
+            case { } token when EncryptedTokens.IsOwn(token):
+                var (name, password) = await _encrypted.OpenAsync(token, http.RequestAborted);
+                return new Login(name, password);
+            default:
+                var reader = BasicAuthentication.Read(http.Features);
+                return new Login(reader.Name, reader.Password);
+        }
+    }
+
+    private async Task<HttpUser?> CheckAsync(Login login, HttpContext http)
+    {
+        if (broker is null)
+        {
+            return null;
         }
 
-        var reader = BasicAuthentication.Read(http.Features);
-        return (reader.Name, reader.Password);
+        var address = BasicAuthentication.Read(http.Features).Address;
+        if (login is { Name: { } name, Fits: { } fits })
+        {
+            return await broker.IdentifyByProofAsync(HttpEndPoint.ListenerName, name, fits, address)
+                ?? throw CatalogRefusal.Unauthenticated(
+                    "The token is not valid, or its user's password has changed. Get a new one.");
+        }
+
+        var certificate = http.Features.Get<ITlsConnectionFeature>()?.ClientCertificate;
+        return await broker.IdentifyOnAsync(HttpEndPoint.ListenerName, login.Name, login.Password, certificate, address)
+            ?? throw CatalogRefusal.Unauthenticated(login.Name is null
+                ? "Log in as a PLAIN or SCRAM user, by HTTP Basic or with OAuth client credentials."
+                : "The user name or the password is wrong.");
     }
 
-    private async Task<HttpUser?> CheckAsync((string? Name, string Password) login, HttpContext http)
-    {
-        var address = BasicAuthentication.Read(http.Features).Address;
-        var certificate = http.Features.Get<ITlsConnectionFeature>()?.ClientCertificate;
-        return broker is null ? null
-            : await broker.IdentifyOnAsync(HttpEndPoint.ListenerName, login.Name, login.Password, certificate, address)
-                ?? throw CatalogRefusal.Unauthenticated(login.Name is null
-                    ? "Log in as a PLAIN or SCRAM user, by HTTP Basic or with OAuth client credentials."
-                    : "The user name or the password is wrong.");
-    }
+    /// <summary>A name with its password, or with the check of a signed token.</summary>
+    private readonly record struct Login(string? Name, string Password, Func<byte[], bool>? Fits = null);
 }

@@ -12,6 +12,9 @@ internal sealed class CatalogRefusal(HttpStatusCode status, string type, string 
     public static CatalogRefusal Unauthenticated(string message) =>
         new(HttpStatusCode.Unauthorized, "NotAuthorizedException", message);
 
+    public static CatalogRefusal UnknownToken() =>
+        Unauthenticated("The token is unknown or has expired. Get a new one.");
+
     public static CatalogRefusal Forbidden(string message) =>
         new(HttpStatusCode.Forbidden, "ForbiddenException", message);
 
@@ -25,6 +28,9 @@ internal sealed class CatalogRefusal(HttpStatusCode status, string type, string 
         HttpStatusCode.NotFound,
         "NoSuchTableException",
         $"The table {name} does not exist yet, or this user may not read its topic.");
+
+    public static CatalogRefusal NoView(string name) =>
+        new(HttpStatusCode.NotFound, "NoSuchViewException", $"The view {name} does not exist.");
 
     public static CatalogRefusal Unavailable(string message) =>
         new(HttpStatusCode.ServiceUnavailable, "ServiceUnavailableException", message);

@@ -23,9 +23,13 @@ internal sealed class CatalogRoutes(string ownNamespace, OwnCatalog? catalog, Ht
         ["v1", "namespaces", var space, "tables", var name] => space == ownNamespace
             ? await LoadAsync(name, cancellation)
             : throw CatalogRefusal.NoTable($"{space}.{name}"),
+        ["v1", "namespaces", var space, "views", var name] => throw CatalogRefusal.NoView($"{space}.{name}"),
         ["v1", "namespaces", var space, ..] when space != ownNamespace => throw CatalogRefusal.NoNamespace(space),
         ["v1", "namespaces", _] => new JsonObject { ["namespace"] = Levels(), ["properties"] = new JsonObject() },
         ["v1", "namespaces", _, "tables"] => new JsonObject { ["identifiers"] = await ListAsync(cancellation) },
+
+        // Iceberg's Java library 1.5 and 1.6 asks although the endpoints lack this, and takes 404 for no namespace.
+        ["v1", "namespaces", _, "views"] => new JsonObject { ["identifiers"] = new JsonArray() },
         _ => throw CatalogRefusal.NoRoute("This is an Iceberg REST catalog, and it has no such route."),
     };
 

@@ -1,118 +1,63 @@
+using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Security.Cryptography;
-using System.Text.Json;
-using FastLog.Client;
+using System.Text;
 using FastLog.Iceberg.Catalogs;
+using FastLog.Iceberg.State;
 
 namespace FastLog.Hosting.Tables;
 
 /// <summary>The access tokens that the catalog gives out for a name and a password. Thread-safe.</summary>
 /// <remarks>
-/// A token is the encrypted login, which is checked again at each use. So it ends with its password, and knowing the
-/// key lets nobody make one. The key is in the ledger, since engines do not log in again when they meet another broker.
+/// A token is a signature, its key's id, its expiry and the user's name. The signature also covers the hash that the
+/// cluster keeps of the password. So a token ends with its password, and knowing the key lets nobody make one.
 /// </remarks>
 internal sealed class CatalogTokens(Func<Task<OwnCatalog?>> findCatalogAsync, TimeProvider time)
 {
     public const int LifetimeSeconds = 3600;
 
-    private const string Prefix = "fastlog-";
-    private const int KeyBytes = 32, NonceBytes = 12, TagBytes = 16, HeadBytes = NonceBytes + TagBytes;
+    // Engines take a token with dots for a JWT.
+    private const string Prefix = "fastlog2-";
+    private const int SignatureBytes = HMACSHA256.HashSizeInBytes;
+    private const int KeyIdBytes = 8, NameAt = KeyIdBytes + sizeof(long);
 
-    private readonly byte[] _ownKey = RandomNumberGenerator.GetBytes(KeyBytes);
-    private readonly Lock _lock = new();
-    private volatile byte[][] _sharedKeys = [];
-    private Task _reading = Task.CompletedTask;
+    private readonly TokenKeyRing _keys = new(TokenKeyUse.Signing, findCatalogAsync);
 
     private long NowSeconds => time.GetUtcNow().ToUnixTimeSeconds();
 
     public static bool IsOwn(string token) => token.StartsWith(Prefix, StringComparison.Ordinal);
 
-    public async Task<string> IssueAsync(string name, string password, CancellationToken cancellation)
+    /// <summary>A token that holds as long as <paramref name="secret"/> is the hash of the user's password.</summary>
+    public async Task<string> IssueAsync(string name, byte[] secret, CancellationToken cancellation)
     {
-        var plain = JsonSerializer.SerializeToUtf8Bytes(new Login(name, password, NowSeconds + LifetimeSeconds));
-        using var cipher = new AesGcm(await ChooseKeyAsync(cancellation), TagBytes);
-        var token = RandomNumberGenerator.GetBytes(HeadBytes + plain.Length);
-        cipher.Encrypt(token.AsSpan(0, NonceBytes), plain, token.AsSpan(HeadBytes), token.AsSpan(NonceBytes, TagBytes));
-        return Prefix + Base64Url.EncodeToString(token);
+        var key = await _keys.ChooseAsync(cancellation);
+        byte[] claims = [.. IdOf(key), .. new byte[sizeof(long)], .. Encoding.UTF8.GetBytes(name)];
+        BinaryPrimitives.WriteInt64BigEndian(claims.AsSpan(KeyIdBytes), NowSeconds + LifetimeSeconds);
+        return Prefix + Base64Url.EncodeToString([.. Sign(key, secret, claims), .. claims]);
     }
 
+    /// <summary>Whose a token claims to be. That is true only if it fits one of that user's secrets.</summary>
     /// <exception cref="CatalogRefusal">The token is not one of these, or has expired.</exception>
-    public async Task<(string Name, string Password)> OpenAsync(string token, CancellationToken cancellation)
+    public async Task<(string Name, Func<byte[], bool> Fits)> OpenAsync(string token, CancellationToken cancellation)
     {
         var text = token[Prefix.Length..];
         var bytes = Base64Url.IsValid(text) ? Base64Url.DecodeFromChars(text) : [];
-        var login = Open(bytes);
-        if (login is null)
+        if (bytes.Length < SignatureBytes + NameAt)
         {
-            await ReadKeysAsync().WaitAsync(cancellation);
-            login = Open(bytes);
+            throw CatalogRefusal.UnknownToken();
         }
 
-        return login is { Name: { } name, Password: { } password } && NowSeconds < login.ExpiresSeconds
-            ? (name, password)
-            : throw CatalogRefusal.Unauthenticated("The token is unknown or has expired. Get a new one.");
+        var (signature, claims) = (bytes[..SignatureBytes], bytes[SignatureBytes..]);
+        return NowSeconds < BinaryPrimitives.ReadInt64BigEndian(claims.AsSpan(KeyIdBytes))
+            && await _keys.FindAsync(one => claims.AsSpan().StartsWith(IdOf(one)), cancellation) is { } key
+            ? (Encoding.UTF8.GetString(claims.AsSpan(NameAt)),
+                secret => CryptographicOperations.FixedTimeEquals(Sign(key, secret, claims), signature))
+            : throw CatalogRefusal.UnknownToken();
     }
 
-    private static Login? Decrypt(ReadOnlySpan<byte> token, byte[] key)
-    {
-        try
-        {
-            using var cipher = new AesGcm(key, TagBytes);
-            var plain = new byte[token.Length - HeadBytes];
-            cipher.Decrypt(token[..NonceBytes], token[HeadBytes..], token[NonceBytes..HeadBytes], plain);
-            return JsonSerializer.Deserialize<Login>(plain);
-        }
-        catch (Exception e) when (e is CryptographicException or JsonException)
-        {
-            return null;
-        }
-    }
+    private static byte[] IdOf(byte[] key) => SHA256.HashData(key)[..KeyIdBytes];
 
-    private Login? Open(byte[] token) => token.Length <= HeadBytes
-        ? null
-        : _sharedKeys.Append(_ownKey).Select(key => Decrypt(token, key)).FirstOrDefault(login => login is not null);
-
-    private async Task<byte[]> ChooseKeyAsync(CancellationToken cancellation)
-    {
-        try
-        {
-            await ReadKeysAsync().WaitAsync(cancellation);
-        }
-        catch (Exception e) when (e is CatalogException or CatalogRefusal)
-        {
-            // Iceberg's Java library never logs in again after a renewal has failed.
-            return _sharedKeys.FirstOrDefault(_ownKey);
-        }
-
-        if (_sharedKeys is [var shared, ..])
-        {
-            return shared;
-        }
-
-        try
-        {
-            await ((await findCatalogAsync())?.AddTokenKeyAsync(_ownKey, cancellation) ?? Task.CompletedTask);
-        }
-        catch (KafkaException)
-        {
-            // A mirror's ledger takes no records. As before the first table, the token then holds only here.
-        }
-
-        return _ownKey;
-    }
-
-    // Requests without a login get here, so they share one read, and cannot queue up before the writers' commits.
-    private Task ReadKeysAsync()
-    {
-        lock (_lock)
-        {
-            return _reading = _reading.IsCompleted ? ReadAsync() : _reading;
-        }
-
-        async Task ReadAsync() => _sharedKeys = await findCatalogAsync() is { } catalog
-            ? [.. (await catalog.ReadTokenKeysAsync(CancellationToken.None)).Where(key => key.Length == KeyBytes)]
-            : [];
-    }
-
-    private sealed record Login(string? Name, string? Password, long ExpiresSeconds);
+    // In two steps, so that no byte can move between the name and the secret.
+    private static byte[] Sign(byte[] key, byte[] secret, byte[] claims) =>
+        HMACSHA256.HashData(HMACSHA256.HashData(key, secret), claims);
 }

@@ -31,8 +31,10 @@ internal static class TableProcess
             config.Iceberg with { IsWriter = true },
             client with { ClientId = TableService.ClientId, Logger = log },
             () => registry,
+            findOldBroker: null,
             scope);
-        var catalog = new CatalogEndpoint(config, broker: null, () => Task.FromResult(service.Catalog), log);
+        var catalog = new CatalogEndpoint(
+            config, broker: null, () => Task.FromResult(service.Catalog), findOldBroker: () => null, log);
         await using var http = sockets.EndPoints.Count > 0
             ? await HttpConsole.StartWithCatalogAsync(sockets, scope, log, catalog.ServeAsync)
             : null;

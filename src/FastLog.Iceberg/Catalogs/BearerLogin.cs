@@ -55,7 +55,7 @@ internal sealed class BearerLogin(RestCatalogConfig config, HttpClient http, Tim
             ["client_secret"] = secret.Value,
             ["scope"] = config.Scope,
         });
-        var answer = await RestAnswer.ReceiveAsync(http, request, cancellation).ConfigureAwait(false);
+        var answer = await RestAnswer.ReceiveAsync(http, request, isWanted: null, cancellation).ConfigureAwait(false);
         if (!answer.IsSuccess || Password.Of(answer.Text("access_token")) is not { } token)
         {
             var problem = answer.Problem.Replace(secret.Value, "[hidden]", StringComparison.Ordinal);

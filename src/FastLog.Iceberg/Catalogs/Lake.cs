@@ -11,7 +11,10 @@ internal sealed class Lake(ICatalog catalog, ITableFiles files) : IDisposable
 
     public ITableFiles Files => files;
 
-    public CatalogLimits Limits { get; init; } = new();
+    public CatalogLimits Limits { get; } = (catalog as RestCatalog)?.Limits ?? new();
+
+    /// <summary>How long <see cref="Own"/> keeps snapshots.</summary>
+    public long SnapshotRetentionMs { get; init; } = new IcebergConfig().SnapshotRetentionMs;
 
     /// <summary>The catalog if FastLog serves it and maintains its tables; null for the user's.</summary>
     public OwnCatalog? Own => catalog as OwnCatalog;
@@ -25,16 +28,20 @@ internal sealed class Lake(ICatalog catalog, ITableFiles files) : IDisposable
         if (config.Catalog is { } rest)
         {
             var connection = new RestConnection(rest, config.S3, time, transport: null);
-            return new Lake(new RestCatalog(connection, rest.Warehouse, config.Namespace, folder), files)
+            var catalog = new RestCatalog(connection, rest.Warehouse, config.Namespace, folder)
             {
                 Limits = CatalogLimits.Of(rest),
             };
+            return new Lake(catalog, files);
         }
 
         return folder is null
             ? throw new ConfigException(
                 $"tables have no place (expected {IcebergConfig.WarehouseKey} or {RestCatalogConfig.UrlKey})")
-            : new Lake(new OwnCatalog(ledger, files, folder, time) { FormerFolder = FolderAt(null) }, files);
+            : new Lake(new OwnCatalog(ledger, files, folder, time) { FormerFolder = FolderAt(null) }, files)
+            {
+                SnapshotRetentionMs = config.SnapshotRetentionMs,
+            };
 
         string? FolderAt(Uri? azureEndpoint) =>
             config.WarehouseUrl is { } url ? $"{FileLocation.Of(url, azureEndpoint)}/{config.Namespace}" : null;

@@ -33,12 +33,12 @@ internal sealed class OwnCatalog(TableLedger ledger, ITableFiles files, string f
         && location[..^FolderIdLength] == $"{FolderAround(location)}/{name}-"
         && location[^FolderIdLength..].All(char.IsAsciiHexDigitLower);
 
-    /// <summary>The keys with which all who serve this catalog seal their access tokens.</summary>
-    public async Task<IEnumerable<byte[]>> ReadTokenKeysAsync(CancellationToken cancellation) =>
-        (await ReadLedgerAsync(cancellation)).TokenKeys.Values;
+    /// <summary>The keys that all who serve this catalog share for their access tokens.</summary>
+    public async Task<IEnumerable<byte[]>> ReadTokenKeysAsync(TokenKeyUse use, CancellationToken cancellation) =>
+        (await ReadLedgerAsync(cancellation)).TokenKeysFor(use).Select(key => key.Value);
 
-    public Task AddTokenKeyAsync(byte[] key, CancellationToken cancellation) =>
-        ledger.AddTokenKeyAsync(key, cancellation);
+    public Task AddTokenKeyAsync(TokenKeyUse use, byte[] key, CancellationToken cancellation) =>
+        ledger.AddTokenKeyAsync(use, key, cancellation);
 
     public async Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellation) =>
         [.. (await ReadLedgerAsync(cancellation)).StoredTables];

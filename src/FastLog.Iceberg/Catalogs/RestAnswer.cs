@@ -1,12 +1,11 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using FastLog.Iceberg.Format;
 
 namespace FastLog.Iceberg.Catalogs;
 
 /// <summary>What came back from a REST catalog or from its token service.</summary>
 /// <param name="Status">Null when no complete answer came.</param>
-/// <param name="Body">Null unless it is a JSON object.</param>
+/// <param name="Body">Null unless it is a JSON object. It lacks a table's history.</param>
 /// <param name="Problem">One line for the user in case the request has failed. It holds no credentials.</param>
 internal sealed record RestAnswer(HttpStatusCode? Status, JsonObject? Body, string Problem)
 {
@@ -33,34 +32,40 @@ internal sealed record RestAnswer(HttpStatusCode? Status, JsonObject? Body, stri
         Status is HttpStatusCode.BadRequest or HttpStatusCode.UnprocessableEntity && Body is not null
         && !PassingErrors.Any(word => ErrorTypes.Contains(word, StringComparison.OrdinalIgnoreCase));
 
-    public int SizeBytes { get; private init; }
+    public long SizeBytes { get; private init; }
 
     private string? AwsErrorType { get; init; }
 
     private string ErrorTypes => $"{Text("error", "type")} {Text("__type")} {AwsErrorType}";
 
+    /// <summary>Keeps a table's current snapshot, and those for which <paramref name="isWanted"/> holds.</summary>
     public static async Task<RestAnswer> ReceiveAsync(
-        HttpClient http, HttpRequestMessage request, CancellationToken cancellation)
+        HttpClient http, HttpRequestMessage request, Func<SnapshotLink, bool>? isWanted, CancellationToken cancellation)
     {
         var server = request.RequestUri!.Authority;
         try
         {
-            using var response = await http.SendAsync(request, cancellation);
-            var bytes = await response.Content.ReadAsByteArrayAsync(cancellation);
-            var body = Parse(bytes);
+            using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
+
+            // The client's timeout ends with the headers. A long history may take longer, as long as it keeps coming.
+            using var stall = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+            stall.CancelAfter(http.Timeout);
+            var stream = await response.Content.ReadAsStreamAsync(stall.Token);
+            var (body, sizeBytes) =
+                await AnswerBody.ReadAsync(stream, isWanted, () => stall.CancelAfter(http.Timeout), stall.Token);
             var message = MessageOf(body, request.Headers.Authorization?.Parameter);
             return new(response.StatusCode, body, $"{server} answered {(int)response.StatusCode}{message}")
             {
-                SizeBytes = bytes.Length,
+                SizeBytes = sizeBytes,
                 AwsErrorType = response.Headers.TryGetValues("x-amzn-ErrorType", out var types)
                     ? types.First().Split(':')[0]
                     : null,
             };
         }
-        catch (HttpRequestException e)
+        catch (Exception e) when (e is HttpRequestException or IOException or InvalidDataException)
         {
             // The message about a tunnel names the proxy with its password.
-            var reason = e.HttpRequestError == HttpRequestError.ProxyTunnelError
+            var reason = e is HttpRequestException { HttpRequestError: HttpRequestError.ProxyTunnelError }
                 ? "the proxy refused the connection"
                 : e.GetBaseException().Message.TrimEnd('.');
             return new(null, null, $"{server} did not answer: {reason}");
@@ -76,18 +81,6 @@ internal sealed record RestAnswer(HttpStatusCode? Status, JsonObject? Body, stri
 
     private static string? TextAt(JsonNode? root, params string[] path) =>
         (path.Aggregate(root, (node, name) => (node as JsonObject)?[name]) as JsonValue)?.ToString();
-
-    private static JsonObject? Parse(byte[] body)
-    {
-        try
-        {
-            return JsonMembers.Parse(body) as JsonObject;
-        }
-        catch (InvalidDataException)
-        {
-            return null;
-        }
-    }
 
     // Iceberg, OAuth and AWS each have a place for it. After the first line, AWS repeats the signed headers.
     private static string MessageOf(JsonObject? body, string? token)

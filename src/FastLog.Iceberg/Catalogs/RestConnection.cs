@@ -9,8 +9,6 @@ namespace FastLog.Iceberg.Catalogs;
 /// <summary>Sends requests to a REST catalog: logs in, and repeats those that are safe to repeat.</summary>
 internal sealed class RestConnection : IDisposable
 {
-    public const int AnswerBytesMax = 64 << 20;
-
     private const string JsonType = "application/json";
     private const int AttemptsMax = 4;
     private const int FirstPauseMs = 250;
@@ -26,7 +24,6 @@ internal sealed class RestConnection : IDisposable
         _http = new HttpClient(transport ?? NewTransport(config.Url))
         {
             Timeout = TimeSpan.FromMinutes(1),
-            MaxResponseContentBufferSize = AnswerBytesMax,
             DefaultRequestHeaders = { { "Accept", JsonType }, { "User-Agent", "FastLog" } },
         };
         _login = config.SigV4Service is { } service
@@ -37,16 +34,18 @@ internal sealed class RestConnection : IDisposable
     public static Uri UrlOf(RestCatalogConfig config, string route) =>
         new($"{config.Url.AbsoluteUri.TrimEnd('/')}/v1/{route}");
 
-    /// <summary>Sends a POST with a body, or a GET without one.</summary>
+    /// <summary>Sends a POST with a body, or a GET without one. Of a table's snapshots, the answer has the current one
+    /// and those for which <paramref name="isWanted"/> holds.</summary>
     /// <exception cref="CatalogException">The login failed, so the request had no effect.</exception>
-    public async Task<RestAnswer> SendAsync(string route, JsonObject? body, CancellationToken cancellation)
+    public async Task<RestAnswer> SendAsync(
+        string route, JsonObject? body, Func<SnapshotLink, bool>? isWanted, CancellationToken cancellation)
     {
         for (var attempt = 0; ; attempt++)
         {
-            var answer = await SendOnceAsync(route, body, cancellation);
+            var answer = await SendOnceAsync(route, body, isWanted, cancellation);
             if (answer.IsLoginRefused && _login.TryRenew())
             {
-                answer = await SendOnceAsync(route, body, cancellation);
+                answer = await SendOnceAsync(route, body, isWanted, cancellation);
             }
 
             if (answer.IsLoginRefused)
@@ -84,7 +83,8 @@ internal sealed class RestConnection : IDisposable
         PooledConnectionLifetime = TimeSpan.FromMinutes(5),
     };
 
-    private async Task<RestAnswer> SendOnceAsync(string route, JsonObject? body, CancellationToken cancellation)
+    private async Task<RestAnswer> SendOnceAsync(
+        string route, JsonObject? body, Func<SnapshotLink, bool>? isWanted, CancellationToken cancellation)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, UrlOf(_config, route));
         if (body is not null)
@@ -94,6 +94,6 @@ internal sealed class RestConnection : IDisposable
         }
 
         await _login.AddToAsync(request, cancellation);
-        return await RestAnswer.ReceiveAsync(_http, request, cancellation);
+        return await RestAnswer.ReceiveAsync(_http, request, isWanted, cancellation);
     }
 }

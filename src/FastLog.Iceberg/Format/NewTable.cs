@@ -31,6 +31,7 @@ internal sealed record NewTable(
         Schemas = [Schema],
         Schema = Schema,
         Partitioning = Partitioning,
+        Partitionings = [Partitioning],
         Properties = Properties,
     };
 }

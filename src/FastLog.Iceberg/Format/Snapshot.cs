@@ -13,6 +13,11 @@ internal sealed record Snapshot(
     IReadOnlyDictionary<string, string> Summary,
     int? SchemaId)
 {
+    /// <summary>Begins a key in the summary of every snapshot that FastLog writes.</summary>
+    public const string OwnKeyPrefix = "fastlog.";
+
+    public bool IsOwn => Summary.Keys.Any(key => key.StartsWith(OwnKeyPrefix, StringComparison.Ordinal));
+
     public string? Operation => Summary.GetValueOrDefault("operation");
 
     public long? TotalRecords => FindCount("total-records");

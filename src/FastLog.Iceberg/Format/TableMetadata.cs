@@ -11,8 +11,7 @@ internal sealed record TableMetadata
 {
     public const int FormatVersion = 2;
     public const string MainBranch = "main";
-
-    private const long NoSnapshot = -1;
+    public const long NoSnapshot = -1;
 
     public required Guid Uuid { get; init; }
 
@@ -30,14 +29,18 @@ internal sealed record TableMetadata
     /// <summary>The current one of <see cref="Schemas"/>.</summary>
     public required TableSchema Schema { get; init; }
 
-    /// <summary>
-    /// The spec that the table was created with, even if a user has made another the default. So a data file's
-    /// partition cannot change its meaning before the file is committed.
+    /// <summary>The spec of new files: the default one, or the newest that FastLog can write if it cannot that.
     /// </summary>
     public required TimePartitioning Partitioning { get; init; }
 
+    /// <summary>All specs that FastLog can write.</summary>
+    public required IReadOnlyList<TimePartitioning> Partitionings { get; init; }
+
+    public int DefaultSpecId { get; init; }
+
     public required IReadOnlyDictionary<string, string> Properties { get; init; }
 
+    /// <summary>All in the built-in catalog. From a REST catalog, only the current one is sure to be here.</summary>
     public IReadOnlyList<Snapshot> Snapshots { get; init; } = [];
 
     public long? CurrentSnapshotId { get; init; }
@@ -51,11 +54,15 @@ internal sealed record TableMetadata
     /// <summary>The file that holds this version. The catalog sets it; it is no part of the JSON.</summary>
     public string? MetadataLocation { get; init; }
 
-    /// <summary>What a REST catalog sent for this version; otherwise 0.</summary>
+    /// <summary>What a REST catalog sent when it last sent all snapshots; otherwise 0.</summary>
     public long SizeBytes { get; init; }
 
-    /// <summary>The snapshots that tags and other branches name.</summary>
-    public IReadOnlyList<long> NamedSnapshotIds { get; init; } = [];
+    /// <summary>Takes the place of the ancestry that a REST catalog's table lacks, for <see cref="Anchor"/>.</summary>
+    public Snapshot? KnownAnchor { get; init; }
+
+    /// <summary>The newest of the current snapshot and its ancestors that FastLog wrote, or else the oldest.</summary>
+    public Snapshot? Anchor =>
+        KnownAnchor ?? Ancestry.FirstOrDefault(snapshot => snapshot.IsOwn) ?? Ancestry.LastOrDefault();
 
     public Snapshot? CurrentSnapshot => CurrentSnapshotId is { } id ? FindSnapshot(id) : null;
 
@@ -87,7 +94,12 @@ internal sealed record TableMetadata
 
         var schemas = Array.ConvertAll(json.Items("schemas"), TableSchema.FromJson);
         var snapshots = Array.ConvertAll(json.Items("snapshots"), Snapshot.FromJson);
-        var specs = Array.ConvertAll(json.Items("partition-specs"), TimePartitioning.FromJson);
+        var schema = Array.Find(schemas, one => one.Id == json.Required<int>("current-schema-id"))
+            ?? throw JsonMembers.Invalid("current-schema-id");
+        var sourceId = schema.Find(TimePartitioning.SourceName)?.Id;
+        var specs = json.Items("partition-specs")
+            .Select(spec => TimePartitioning.FromJson(spec, sourceId)).OfType<TimePartitioning>().ToList();
+        var defaultSpecId = json.Required<int>("default-spec-id");
         return new TableMetadata
         {
             Uuid = Guid.TryParse(json.Required<string>("table-uuid"), out var uuid)
@@ -98,19 +110,16 @@ internal sealed record TableMetadata
             LastUpdatedMs = json.Required<long>("last-updated-ms"),
             LastColumnId = json.Required<int>("last-column-id"),
             Schemas = schemas,
-            Schema = Array.Find(schemas, schema => schema.Id == json.Required<int>("current-schema-id"))
-                ?? throw JsonMembers.Invalid("current-schema-id"),
-            Partitioning = Array.Find(specs, spec => spec is { SpecId: 0 })
-                ?? throw new InvalidDataException("The table has no partition spec 0 by day or by hour."),
+            Schema = schema,
+            Partitioning = specs.Find(spec => spec.SpecId == defaultSpecId) ?? specs.MaxBy(spec => spec.SpecId)
+                ?? throw new InvalidDataException(
+                    $"FastLog can write no partition spec of the table. Partition it {TimePartitioning.Writable}."),
+            Partitionings = specs,
+            DefaultSpecId = defaultSpecId,
             Properties = json.Texts("properties"),
             Snapshots = snapshots,
             CurrentSnapshotId = ReadCurrentSnapshotId(json, snapshots),
             Retention = BranchRetention.FromJson((json["refs"] as JsonObject)?[MainBranch]),
-            NamedSnapshotIds =
-            [
-                .. (json["refs"] as JsonObject ?? []).Where(named => named.Key != MainBranch)
-                    .Select(named => named.Value?.Optional<long>("snapshot-id")).OfType<long>(),
-            ],
             MetadataLog = Array.ConvertAll(
                 json.Items("metadata-log"),
                 entry => (entry.Required<long>("timestamp-ms"), entry.Required<string>("metadata-file"))),
@@ -118,6 +127,9 @@ internal sealed record TableMetadata
     }
 
     public Snapshot? FindSnapshot(long id) => Snapshots.LastOrDefault(snapshot => snapshot.Id == id);
+
+    /// <summary>For those who keep a version long, and need only its columns, partitioning and place.</summary>
+    public TableMetadata WithoutSnapshots() => this with { Snapshots = [], CurrentSnapshotId = null };
 
     public byte[] ToBytes() => Encoding.UTF8.GetBytes(ToJson().ToJsonString());
 

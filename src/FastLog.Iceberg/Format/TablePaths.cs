@@ -17,7 +17,7 @@ internal static partial class TablePaths
         $"{table.Location}/data/{table.Partitioning.Transform}{partition}-{NewId(table, now)}.parquet";
 
     public static string NewManifest(TableMetadata table, TableSchema schema, DateTimeOffset now) =>
-        $"{table.Location}/metadata/{NewId(table, now)}-m{schema.Id}.avro";
+        $"{table.Location}/metadata/{NewId(table, now)}{ManifestEndOf(table, schema)}";
 
     public static string NewManifestList(TableMetadata table, long snapshotId, DateTimeOffset now) =>
         $"{table.Location}/metadata/snap-{snapshotId}-1-{NewId(table, now)}.avro";
@@ -25,14 +25,19 @@ internal static partial class TablePaths
     public static string NewMetadataFile(TableMetadata table, long version, DateTimeOffset now) =>
         $"{table.Location}/metadata/{version:D5}-{NewId(table, now)}.metadata.json";
 
+    /// <summary>What a data file that FastLog wrote is partitioned by.</summary>
+    public static string TransformOf(string dataFile) =>
+        string.Concat(Path.GetFileName(dataFile).TakeWhile(char.IsAsciiLetter));
+
     /// <summary>The UUID in a name that FastLog made for this table; null for any other file.</summary>
     public static Guid? OwnId(TableMetadata table, string path) =>
         IdOf(path) is { } id && EndOf(id) == EndOf(table.Uuid) ? id : null;
 
-    /// <summary>The schema of a manifest that FastLog wrote for this table; null for any other file.</summary>
+    /// <summary>The schema of a manifest that FastLog wrote for this table's partitioning; null for any other file.
+    /// </summary>
     public static TableSchema? SchemaOf(TableMetadata table, string manifest) => OwnId(table, manifest) is null
         ? null
-        : table.Schemas.LastOrDefault(schema => manifest.EndsWith($"-m{schema.Id}.avro", StringComparison.Ordinal));
+        : table.Schemas.LastOrDefault(schema => manifest.EndsWith(ManifestEndOf(table, schema), StringComparison.Ordinal));
 
     /// <summary>The version in the name of one of this table's metadata files; null for any other file.</summary>
     public static long? VersionOf(TableMetadata table, string path) =>
@@ -46,6 +51,10 @@ internal static partial class TablePaths
             long.Parse($"{id:N}".AsSpan(0, TimeDigits), NumberStyles.HexNumber, CultureInfo.InvariantCulture))
         : null;
 
+    // Release 0.7.0 reads by spec 0 whatever it takes for its own, so the manifests of other specs must look foreign.
+    private static string ManifestEndOf(TableMetadata table, TableSchema schema) =>
+        table.Partitioning.SpecId == 0 ? $"-m{schema.Id}.avro" : $"-m{schema.Id}s{table.Partitioning.SpecId}.avro";
+
     private static string NewId(TableMetadata table, DateTimeOffset now) =>
         $"{Guid.CreateVersion7(now).ToString()[..^TableDigits]}{EndOf(table.Uuid)}";
 
@@ -56,7 +65,7 @@ internal static partial class TablePaths
 
     [GeneratedRegex(
         @"/(data|metadata)/[^/]*(?<id>[0-9][0-9a-f]{7}-[0-9a-f]{4}-7[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12})"
-        + @"(\.parquet|(-m[0-9]+)?\.avro|\.metadata\.json)(\.[^/]+\.tmp)?$",
+        + @"(\.parquet|(-m[0-9]+(s[0-9]+)?)?\.avro|\.metadata\.json)(\.[^/]+\.tmp)?$",
         RegexOptions.ExplicitCapture)]
     private static partial Regex NameWithId();
 }

@@ -61,7 +61,7 @@ internal abstract record TableUpdate
             table with { Snapshots = [.. table.Snapshots.ExceptBy(Ids, snapshot => snapshot.Id)] };
 
         public override JsonObject ToJson() =>
-            new() { ["action"] = "remove-snapshots", ["snapshot-ids"] = Ids.ToJsonArray(id => id) };
+            throw new InvalidOperationException("Only a table's owner removes snapshots from a REST catalog.");
     }
 
     public sealed record SetProperties(IReadOnlyDictionary<string, string> Properties) : TableUpdate

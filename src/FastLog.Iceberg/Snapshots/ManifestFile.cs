@@ -56,12 +56,17 @@ internal static class ManifestFile
     private static StructType LayoutOf(TimePartitioning spec)
     {
         var time = spec.Grain == TimeGrain.Day ? PrimitiveType.Date : PrimitiveType.Int;
-        var partition = Required(PartitionId, "partition", Struct(Optional(spec.FieldId, spec.Name, time)));
+        Field[] values = spec.HasField ? [Optional(spec.FieldId, AvroNameOf(spec.Name), time)] : [];
+        var partition = Required(PartitionId, "partition", Struct(values));
         var file = Struct(
             Content, FilePath, FileFormat, partition, RecordCount, FileSize,
             Sizes, Values, Nulls, Nans, LowerBounds, UpperBounds, KeyMetadata, SplitOffsets, EqualityIds, SortOrderId);
         return Struct(Status, SnapshotId, SequenceNumber, FileSequenceNumber, Required(DataFileId, "data_file", file));
     }
+
+    // A table's owner may choose a name that Avro forbids. Readers find the field by its id.
+    private static string AvroNameOf(string name) => (name is [>= '0' and <= '9', ..] ? "_" : "")
+        + string.Concat(name.Select(c => char.IsAsciiLetterOrDigit(c) ? c : '_'));
 
     private static AvroRecord WriteEntry(ManifestEntry entry, TimePartitioning spec) => new()
     {
@@ -115,7 +120,7 @@ internal static class ManifestFile
             upper.GetValueOrDefault(id)));
         return new DataFile(
             file.Required<string>(FilePath),
-            (int)file.Required<AvroRecord>(PartitionId).Required<long>(spec.FieldId),
+            spec.HasField ? (int)file.Required<AvroRecord>(PartitionId).Required<long>(spec.FieldId) : 0,
             file.Required<long>(RecordCount),
             file.Required<long>(FileSize),
             [.. columns]);

@@ -125,7 +125,8 @@ internal sealed class SnapshotDraft(
             Added = Count(entries, EntryStatus.Added),
             Existing = Count(entries, EntryStatus.Existing),
             Deleted = Count(entries, EntryStatus.Deleted),
-            Partitions = [PartitionBounds.Between(partitions.Min(), partitions.Max())],
+            Partitions =
+                table.Partitioning.HasField ? [PartitionBounds.Between(partitions.Min(), partitions.Max())] : [],
         };
         await files.WriteAsync(manifest.Path, bytes, cancellation);
         _written.Add(manifest);

@@ -27,8 +27,9 @@ internal sealed class SnapshotReader(ITableFiles files)
     public async Task<List<ManifestEntry>> ReadEntriesAsync(
         TableMetadata table, Manifest manifest, CancellationToken cancellation)
     {
-        var entries = await ReadAsync(
-            manifest.Path, bytes => ManifestFile.Read(bytes, manifest, table.Partitioning), cancellation);
+        var spec = table.Partitionings.FirstOrDefault(known => known.SpecId == manifest.SpecId)
+            ?? throw new InvalidDataException($"{manifest.Path} has the unknown partition spec {manifest.SpecId}.");
+        var entries = await ReadAsync(manifest.Path, bytes => ManifestFile.Read(bytes, manifest, spec), cancellation);
         entries.RemoveAll(entry => !entry.IsLive);
         CheckRows(table, manifest.Path, entries.Sum(entry => entry.File.RecordCount), manifest.LiveRows);
         return entries;

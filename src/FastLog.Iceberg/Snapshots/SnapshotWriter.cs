@@ -10,8 +10,6 @@ namespace FastLog.Iceberg.Snapshots;
 /// </summary>
 internal sealed class SnapshotWriter(ITableFiles files, TimeProvider time)
 {
-    public const string OwnKeyPrefix = "fastlog.";
-
     /// <summary>Adds data files, or none, with further entries for the snapshot's summary.</summary>
     public async Task<TableChange> AppendAsync(
         TableMetadata table,
@@ -41,7 +39,7 @@ internal sealed class SnapshotWriter(ITableFiles files, TimeProvider time)
 
         await draft.MergeManifestsAsync(cancellation);
         await draft.AddAsync([merged], cancellation);
-        return await draft.FinishAsync(
-            parent.Summary.Where(entry => entry.Key.StartsWith(OwnKeyPrefix, StringComparison.Ordinal)), cancellation);
+        var own = parent.Summary.Where(entry => entry.Key.StartsWith(Snapshot.OwnKeyPrefix, StringComparison.Ordinal));
+        return await draft.FinishAsync(own, cancellation);
     }
 }

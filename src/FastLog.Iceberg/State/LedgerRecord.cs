@@ -13,7 +13,8 @@ internal sealed record LedgerRecord(string Key, byte[]? Value)
     public const string StatusKind = "writer";
     public const string PointerKind = "pointer";
     public const string DropKind = "drop";
-    public const string TokenKeyKind = "token-key";
+    public const string SigningKeyKind = "signing-key";
+    public const string EncryptionKeyKind = "token-key";
 
     private const int FormatVersion = 1;
 
@@ -35,6 +36,8 @@ internal sealed record LedgerRecord(string Key, byte[]? Value)
 
     public static string StatusKey(string table, string writer) => $"{StatusKind}/{table}/{writer}";
 
+    public static string KindOf(TokenKeyUse use) => use == TokenKeyUse.Signing ? SigningKeyKind : EncryptionKeyKind;
+
     public static string KeyOf(TablePointer pointer) =>
         $"{PointerKind}/{pointer.Table}/{pointer.Version}/{pointer.Nonce:N}";
 
@@ -49,7 +52,7 @@ internal sealed record LedgerRecord(string Key, byte[]? Value)
 
     public static LedgerRecord Of(TableDrop drop) => Of(KeyOf(drop), drop);
 
-    public static LedgerRecord OfTokenKey(Guid id, byte[] key) => Of($"{TokenKeyKind}/{id:N}", key);
+    public static LedgerRecord OfTokenKey(TokenKeyUse use, Guid id, byte[] key) => Of($"{KindOf(use)}/{id:N}", key);
 
     public static LedgerRecord Of(WriterStatus status) => Of(StatusKey(status.Table, status.WriterId), status);
 

@@ -26,8 +26,7 @@ internal sealed record LedgerState
     public IEnumerable<TablePointer> VoidPointers =>
         Drops.Values.SelectMany(drop => ProposalsOf(drop.Table).Where(drop.Voids));
 
-    /// <summary>What seals the access tokens of FastLog's own catalog.</summary>
-    public ImmutableSortedDictionary<string, byte[]> TokenKeys { get; private init; } = None<byte[]>();
+    private ImmutableSortedDictionary<string, byte[]> TokenKeys { get; init; } = None<byte[]>();
 
     private ImmutableSortedDictionary<string, WriterStatus> Statuses { get; init; } = None<WriterStatus>();
 
@@ -36,6 +35,10 @@ internal sealed record LedgerState
 
     public IReadOnlyList<WriterStatus> StatusesOf(string table) =>
         [.. Statuses.Values.Where(status => status.Table == table)];
+
+    /// <summary>Keys for the access tokens of FastLog's own catalog, by the keys of their records.</summary>
+    public IEnumerable<KeyValuePair<string, byte[]>> TokenKeysFor(TokenKeyUse use) =>
+        TokenKeys.Where(key => key.Key.StartsWith($"{LedgerRecord.KindOf(use)}/", StringComparison.Ordinal));
 
     /// <summary>The first proposal of the highest version, unless its table was dropped.</summary>
     public TablePointer? PointerOf(string table) => ProposalsOf(table)
@@ -61,9 +64,9 @@ internal sealed record LedgerState
         [LedgerRecord.DropKind, _] => record.Read<TableDrop>() is { } drop && LedgerRecord.KeyOf(drop) == record.Key
             ? this with { Drops = Drops.SetItem(record.Key, drop) }
             : Skip(record) with { Drops = Drops.Remove(record.Key) },
-        [LedgerRecord.TokenKeyKind, var id] => record.Read<byte[]>() is { } key
-            ? this with { TokenKeys = TokenKeys.SetItem(id, key) }
-            : Skip(record) with { TokenKeys = TokenKeys.Remove(id) },
+        [LedgerRecord.SigningKeyKind or LedgerRecord.EncryptionKeyKind, _] => record.Read<byte[]>() is { } key
+            ? this with { TokenKeys = TokenKeys.SetItem(record.Key, key) }
+            : Skip(record) with { TokenKeys = TokenKeys.Remove(record.Key) },
         _ => Skip(record),
     };
 

@@ -18,6 +18,7 @@ internal sealed class LedgerTopic(AdminClient admin, ClientOptions? options) : I
     private const string Name = TableLedger.Topic;
     private const string PolicyKey = "cleanup.policy";
     private const string Policy = "compact";
+    private const int CompactionLagMsMax = 60 * 60_000;
     private const int ReplicasMax = 3;
     private const int CreationPauseMs = 100;
     private const int ReadBytesMax = 1 << 20;
@@ -110,6 +111,24 @@ internal sealed class LedgerTopic(AdminClient admin, ClientOptions? options) : I
                 var pause = TimeSpan.FromMilliseconds(CreationPauseMs);
                 await Task.Delay(pause, producer.Options.TimeProvider, cancellation).ConfigureAwait(false);
             }
+        }
+    }
+
+    public async Task HastenCompactionAsync(CancellationToken cancellation)
+    {
+        const string LagKey = "max.compaction.lag.ms";
+
+        // Only an append closes the newest segment, without which compaction does not see its tombstones.
+        await AppendAsync(LedgerRecord.Tombstone("roll"), cancellation).ConfigureAwait(false);
+        try
+        {
+            ConfigChange[] changes = [new(LagKey, ConfigChangeKind.Set, $"{CompactionLagMsMax}")];
+            await admin.IncrementalAlterConfigsAsync(ConfigResourceType.Topic, Name, changes, false, cancellation)
+                .ConfigureAwait(false);
+        }
+        catch (KafkaException e)
+        {
+            throw new KafkaException(e.ErrorCode, $"{e.Message} (set {LagKey}={CompactionLagMsMax} on {Name})", e);
         }
     }
 

@@ -67,8 +67,20 @@ internal sealed class TableLedger(ILedgerLog log, TimeProvider? time = null) : I
     public Task PutAsync(TableDrop drop, CancellationToken cancellation) =>
         log.AppendAsync(LedgerRecord.Of(drop), cancellation);
 
-    public Task AddTokenKeyAsync(byte[] key, CancellationToken cancellation) =>
-        log.AppendAsync(LedgerRecord.OfTokenKey(Guid.NewGuid(), key), cancellation);
+    public Task AddTokenKeyAsync(TokenKeyUse use, byte[] key, CancellationToken cancellation) =>
+        log.AppendAsync(LedgerRecord.OfTokenKey(use, Guid.NewGuid(), key), cancellation);
+
+    /// <summary>Deletes the keys that encrypt tokens. False if there was none.</summary>
+    public async Task<bool> DeleteEncryptionKeysAsync(CancellationToken cancellation)
+    {
+        var state = await ReadAsync(cancellation).ConfigureAwait(false);
+        var keys = state.TokenKeysFor(TokenKeyUse.Encryption).Select(key => key.Key).ToList();
+        await DeleteKeysAsync(keys, cancellation).ConfigureAwait(false);
+        return keys.Count > 0;
+    }
+
+    /// <inheritdoc cref="ILedgerLog.HastenCompactionAsync"/>
+    public Task HastenCompactionAsync(CancellationToken cancellation) => log.HastenCompactionAsync(cancellation);
 
     public Task DeleteAsync(TableDrop drop, CancellationToken cancellation) =>
         DeleteKeysAsync([LedgerRecord.KeyOf(drop)], cancellation);

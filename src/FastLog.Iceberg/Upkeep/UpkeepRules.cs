@@ -6,7 +6,7 @@ namespace FastLog.Iceberg.Upkeep;
 internal static class UpkeepRules
 {
     /// <summary>Every commit writes all snapshots again, and every query reads them.</summary>
-    public const int SnapshotsMax = 100;
+    public const long HistoryBytesMax = 5_000_000;
 
     /// <summary>A merged file is built in memory.</summary>
     public const long MergedBytesMax = 32 * 1024 * 1024;
@@ -14,18 +14,21 @@ internal static class UpkeepRules
     public const int MergedFilesMax = 256;
     public const int SimilarFilesMin = 8;
 
-    public static readonly TimeSpan SnapshotRetention = TimeSpan.FromHours(1);
+    // About what JSON adds to a snapshot's texts: its numbers, its entry in the log, and punctuation.
+    private const int SnapshotOverheadBytes = 400;
 
     /// <summary>A partition without a new file for this long is probably complete.</summary>
     public static readonly TimeSpan PartitionIdleTime = TimeSpan.FromHours(1);
 
-    /// <summary>The snapshots that were not current within the retention time, or that are too many.</summary>
-    public static List<long> ChooseExpired(TableMetadata table, DateTimeOffset now)
+    /// <summary>How many snapshots, from the current one back, were current within the retention time.</summary>
+    public static int CountRetained(IReadOnlyList<Snapshot> ancestry, long retentionMs, long nowMs) =>
+        Math.Min(ancestry.Count, ancestry.TakeWhile(one => nowMs - one.TimestampMs < retentionMs).Count() + 1);
+
+    /// <summary>How many snapshots, from the current one back, a table's metadata has room for.</summary>
+    public static int CountFitting(IReadOnlyList<Snapshot> ancestry)
     {
-        var sinceMs = (now - SnapshotRetention).ToUnixTimeMilliseconds();
-        var history = table.Ancestry.ToList();
-        var kept = history.TakeWhile(snapshot => snapshot.TimestampMs > sinceMs).Count() + 1;
-        return [.. history.Skip(Math.Min(kept, SnapshotsMax)).Select(snapshot => snapshot.Id)];
+        var sizeBytes = 0L;
+        return Math.Max(1, ancestry.TakeWhile(snapshot => (sizeBytes += SizeOf(snapshot)) <= HistoryBytesMax).Count());
     }
 
     /// <summary>Any two small files fit into a merged one.</summary>
@@ -43,6 +46,9 @@ internal static class UpkeepRules
         var sizeBytes = 0L;
         return [.. most.Take(MergedFilesMax).TakeWhile(file => (sizeBytes += file.SizeBytes) <= MergedBytesMax)];
     }
+
+    private static int SizeOf(Snapshot snapshot) => SnapshotOverheadBytes + snapshot.ManifestList.Length
+        + snapshot.Summary.Sum(entry => entry.Key.Length + entry.Value.Length);
 
     // While a partition grows, only files of similar size are merged, so that a row is rewritten only a few times.
     private static List<List<DataFile>> FindMergeable(List<DataFile> partition, DateTimeOffset now)

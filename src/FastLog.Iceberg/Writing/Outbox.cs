@@ -27,17 +27,35 @@ internal sealed record Outbox(Guid Sender, Guid Receiver, long Number, IReadOnly
                 table.Uuid,
                 Guid.Parse(json.Required<string>("receiver")),
                 json.Required<long>("number"),
-                Array.ConvertAll(json.Items("files"), DataFile.FromJson))
+                Array.ConvertAll((json["files"] as JsonObject ?? json).Items("files"), DataFile.FromJson))
             : null;
+
+    /// <summary>The receiver's spec that the files fit. Its owner may have chosen another since they were written.
+    /// </summary>
+    /// <exception cref="InvalidDataException">He has also removed this one.</exception>
+    public TimePartitioning PartitioningIn(TableMetadata rejected)
+    {
+        var transform = TablePaths.TransformOf(Files[0].Path);
+        return rejected.Partitionings.Prepend(rejected.Partitioning).FirstOrDefault(spec => spec.Transform == transform)
+            ?? throw new InvalidDataException(
+                "rejected records wait for a partition spec that was removed: partition the table at "
+                + $"{rejected.Location} by {transform} until they are in it");
+    }
 
     /// <summary>A user who drops the second table drops the files in its folder with it.</summary>
     public bool IsPendingFor(TableMetadata rejected) => rejected.Uuid == Receiver
         && long.Parse(rejected.Properties.GetValueOrDefault(DeliveredKey, "0"), CultureInfo.InvariantCulture) < Number;
 
-    public string ToJson() => new JsonObject
+    /// <summary>Release 0.7.0 would deliver any files by spec 0, so those of another get a form that it refuses.
+    /// </summary>
+    public string ToJson(int specId)
     {
-        ["receiver"] = Receiver.ToString(),
-        ["number"] = Number,
-        ["files"] = Files.ToJsonArray(file => file.ToJson()),
-    }.ToJsonString();
+        var files = Files.ToJsonArray(file => file.ToJson());
+        return new JsonObject
+        {
+            ["receiver"] = Receiver.ToString(),
+            ["number"] = Number,
+            ["files"] = specId == 0 ? files : new JsonObject { ["files"] = files },
+        }.ToJsonString();
+    }
 }

@@ -44,7 +44,9 @@ internal sealed class PendingRows(
     public long LargestBytes { get; private set; }
 
     /// <summary>Some engines read a file with the schema of the snapshot that added it, so both must agree.</summary>
-    public bool Fit(TableMetadata current) => current.Uuid == table.Uuid && current.Schema.Id == table.Schema.Id;
+    /// <remarks>A file's partition has a meaning only in its spec.</remarks>
+    public bool Fit(TableMetadata current) => current.Uuid == table.Uuid && current.Schema.Id == table.Schema.Id
+        && current.Partitioning == table.Partitioning;
 
     /// <returns>Null, or why the record does not fit.</returns>
     public string? Add(int partition, in RecordView record, in RowBinding binding)

@@ -169,9 +169,10 @@ internal sealed class TableAppender
         UpdateShare();
     }
 
-    private PendingRows NewRows() =>
-        new(Tables.Main, _context.RowKind, Tables.Progress.TopicId, Memory, _context.Lake.Files, _context.Time);
+    private PendingRows NewRows() => NewPending(Tables.Main, _context.RowKind);
 
-    private PendingRows NewRejected() =>
-        new(Tables.Rejected, RowKind.Rejected, Tables.Progress.TopicId, Memory, _context.Lake.Files, _context.Time);
+    private PendingRows NewRejected() => NewPending(Tables.Rejected, RowKind.Rejected);
+
+    private PendingRows NewPending(TableMetadata table, RowKind kind) =>
+        new(table.WithoutSnapshots(), kind, Tables.Progress.TopicId, Memory, _context.Lake.Files, _context.Time);
 }

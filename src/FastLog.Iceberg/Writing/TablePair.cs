@@ -92,6 +92,12 @@ internal sealed class TablePair
                 Rejected = await LoadAsync(Definition.RejectedName, cancellationToken);
             }
 
+            if (advance.Reached.Count > 0)
+            {
+                _context.Lake.Limits.RequireRoom(Definition.Name, Main.SizeBytes);
+                _context.Lake.Limits.RequireRoom(Definition.RejectedName, Rejected.SizeBytes);
+            }
+
             if (advance.Reached.Count == 0 || !IsUsable(rows, Main) || !IsUsable(rejected, Rejected)
                 || advance.ApplyTo(Progress, _context.NowMs) is not { } next)
             {
@@ -173,7 +179,8 @@ internal sealed class TablePair
         Dictionary<string, string> properties = new(summary);
         if (rejected.Count > 0)
         {
-            properties[Outbox.Key] = new Outbox(Main.Uuid, Rejected.Uuid, number, rejected).ToJson();
+            var outbox = new Outbox(Main.Uuid, Rejected.Uuid, number, rejected);
+            properties[Outbox.Key] = outbox.ToJson(Rejected.Partitioning.SpecId);
         }
         else if (Main.Properties.ContainsKey(Outbox.Key))
         {
@@ -194,7 +201,8 @@ internal sealed class TablePair
         if (outbox.IsPendingFor(Rejected))
         {
             var delivered = outbox.DeliveredProperty;
-            var change = await _snapshots.AppendAsync(Rejected, outbox.Files, delivered, cancellationToken);
+            var receiver = Rejected with { Partitioning = outbox.PartitioningIn(Rejected) };
+            var change = await _snapshots.AppendAsync(receiver, outbox.Files, delivered, cancellationToken);
             Rejected =
                 await Catalog.CommitAsync(Definition.RejectedName, change.WithProperties(delivered), cancellationToken);
         }

@@ -56,26 +56,20 @@ internal sealed record TableProgress(string ClusterId, string Topic, string Topi
     /// <exception cref="InvalidDataException">The table has rows, and does not say which.</exception>
     public static TableProgress? Of(TableMetadata table)
     {
-        Snapshot? oldest = null;
-        foreach (var snapshot in table.Ancestry)
-        {
-            if (snapshot.Summary.TryGetValue(Key, out var summary))
-            {
-                return Parse(summary);
-            }
-
-            oldest = snapshot;
-        }
-
-        if (oldest is null)
+        if (table.Anchor is not { } anchor)
         {
             return null;
+        }
+
+        if (anchor.Summary.TryGetValue(Key, out var summary))
+        {
+            return Parse(summary);
         }
 
         var last = table.Properties.TryGetValue(Key, out var property)
             ? Parse(property)
             : throw new InvalidDataException("another program has written a table of this name: choose another name");
-        return oldest.SequenceNumber >= last.SequenceNumber ? last : throw new InvalidDataException(
+        return anchor.SequenceNumber >= last.SequenceNumber ? last : throw new InvalidDataException(
             "the table was rolled back to a snapshot without offsets: make one current whose summary has " + Key);
     }
 

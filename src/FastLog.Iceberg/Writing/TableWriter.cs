@@ -1,4 +1,5 @@
 using FastLog.Client;
+using FastLog.Configs;
 using FastLog.Iceberg.State;
 using FastLog.Iceberg.Status;
 using FastLog.Iceberg.Upkeep;
@@ -23,6 +24,7 @@ internal sealed class TableWriter : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _running;
     private int _sessionTimeoutMs = SessionTimeoutMsMin;
+    private bool _hasReportedEarlyExpiry;
 
     // Kept until the table opens, so that a new table reports what retention deletes meanwhile as a gap.
     private TableProgress? _start;
@@ -30,8 +32,9 @@ internal sealed class TableWriter : IAsyncDisposable
     public TableWriter(string name, TableContext context, ClientOptions client, AdminClient admin, PacedThreads threads)
     {
         (_name, _context, _client, _admin, _threads) = (name, context, client, admin, threads);
-        _mainUpkeep = new TableUpkeep(context.Lake.Catalog, context.Lake.Files, context.Time);
-        _rejectedUpkeep = new TableUpkeep(context.Lake.Catalog, context.Lake.Files, context.Time);
+        var lake = context.Lake;
+        _mainUpkeep = new TableUpkeep(lake.Catalog, lake.Files, lake.SnapshotRetentionMs, context.Time);
+        _rejectedUpkeep = new TableUpkeep(lake.Catalog, lake.Files, lake.SnapshotRetentionMs, context.Time);
         Condition = new WriterCondition(context, client.Logger);
         context.Metrics.Announce(Definition.Name);
         _running = threads.RunAsync(() => RunAsync(_stop.Token));
@@ -59,13 +62,8 @@ internal sealed class TableWriter : IAsyncDisposable
         {
             var hasMore = false;
             var (lake, isFirst) = (_context.Lake, Condition.Partitions.Any(name => name.Partition == 0));
-            if (isFirst && lake.Limits.IsPressing(Condition.MetadataBytes))
-            {
-                await MetadataRelief.RunAsync(lake, Definition.Name, _context.NowMs, cancellationToken);
-                await MetadataRelief.RunAsync(lake, Definition.RejectedName, _context.NowMs, cancellationToken);
-            }
 
-            // All other upkeep of a REST catalog's tables is their owner's.
+            // The upkeep of a REST catalog's tables is their owner's.
             if (isFirst && lake.Own is not null)
             {
                 hasMore = await _mainUpkeep.RunAsync(Definition.Name, [], cancellationToken);
@@ -74,6 +72,8 @@ internal sealed class TableWriter : IAsyncDisposable
                     var pending = Outbox.Of(main)?.Files.Select(file => file.Path).ToList() ?? [];
                     hasMore |= await _rejectedUpkeep.RunAsync(Definition.RejectedName, pending, cancellationToken);
                 }
+
+                ReportEarlyExpiry();
             }
 
             Condition.Recover(WriterActivity.Upkeep);
@@ -98,6 +98,20 @@ internal sealed class TableWriter : IAsyncDisposable
         await _stop.CancelAsync();
         await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stop.Dispose();
+    }
+
+    private void ReportEarlyExpiry()
+    {
+        if (!_hasReportedEarlyExpiry && _mainUpkeep.HasExpiredEarly)
+        {
+            _hasReportedEarlyExpiry = true;
+            _client.Logger.LogWarning(
+                "table {Table}: snapshots expire sooner than {Key} says, because they would take more than {Size} MB. "
+                + "A longer commit interval makes fewer.",
+                Definition.Name,
+                IcebergConfig.SnapshotRetentionKey,
+                UpkeepRules.HistoryBytesMax / 1_000_000);
+        }
     }
 
     private async Task RunAsync(CancellationToken stopping)

@@ -29,7 +29,6 @@ internal sealed class TopicFeed(
     // How soon a table without new records gives memory to those that have some.
     private static readonly TimeSpan ShareInterval = TimeSpan.FromSeconds(1);
 
-    private readonly TimeSpan _interval = TimeSpan.FromMilliseconds(context.Definition.CommitIntervalMs);
     private readonly Guid _topicId = UuidText.Parse(appender.Tables.Progress.TopicId);
     private readonly HashSet<TopicAndPartition> _damaged = [];
 
@@ -43,7 +42,9 @@ internal sealed class TopicFeed(
 
     private bool HasRecords => appender.Advance.Reached.Count > 0;
 
-    private TimeSpan Interval => _hasCommittedRecords ? _interval : Min(_interval, FirstCommitAfter);
+    private TimeSpan Interval => Min(
+        TimeSpan.FromMilliseconds(condition.CommitIntervalMs),
+        _hasCommittedRecords ? TimeSpan.MaxValue : FirstCommitAfter);
 
     private TimeSpan UntilCommit => Interval - context.Time.GetElapsedTime(_committedAt);
 

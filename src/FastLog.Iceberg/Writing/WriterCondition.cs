@@ -24,6 +24,7 @@ internal sealed class WriterCondition(TableContext context, ILogger logger)
 
     private readonly ConcurrentDictionary<WriterActivity, string> _errors = new();
     private int _failures;
+    private string? _partitioningWarning;
 
     public string Table => context.Definition.Name;
 
@@ -34,6 +35,10 @@ internal sealed class WriterCondition(TableContext context, ILogger logger)
     /// <summary>The size of the table's metadata in a REST catalog, or that of its rejected records if larger.
     /// </summary>
     public long MetadataBytes { get; private set; }
+
+    /// <summary>That of the definition, or a longer one near the catalog's limit.</summary>
+    public int CommitIntervalMs =>
+        Math.Max(context.Definition.CommitIntervalMs, context.Lake.Limits.IntervalMsMinAt(MetadataBytes));
 
     public TableProgress? Progress { get; set; }
 
@@ -52,12 +57,9 @@ internal sealed class WriterCondition(TableContext context, ILogger logger)
         // An error explains the lag better.
         _errors.ContainsKey(WriterActivity.Writing) || _errors.ContainsKey(WriterActivity.Reading)
             ? null
-            : Backlog?.History.WarningFor(context.Definition.CommitIntervalMs),
+            : Backlog?.History.WarningFor(CommitIntervalMs),
         context.Lake.Limits.WarningAt(MetadataBytes),
-        Partitioning is { } stored && stored.Grain != context.Definition.Partitioning
-            ? $"the stored table stays partitioned by {stored.Transform}: run 'table delete', and create it with "
-                + $"--partition-by {stored.Transform} or another --name"
-            : null,
+        _partitioningWarning,
     }.OfType<string>();
 
     public IEnumerable<string> Problems => TableReport.ProblemsOf(
@@ -68,6 +70,7 @@ internal sealed class WriterCondition(TableContext context, ILogger logger)
 
     public void See(TablePair tables)
     {
+        _partitioningWarning = WarningOf(tables.Main, context.Definition.Partitioning);
         MetadataBytes = Math.Max(tables.Main.SizeBytes, tables.Rejected.SizeBytes);
         (Location, Partitioning, Progress) = (tables.Main.Location, tables.Main.Partitioning, tables.Progress);
     }
@@ -107,4 +110,16 @@ internal sealed class WriterCondition(TableContext context, ILogger logger)
             logger.LogInformation("table {Table} has recovered from: {Error}", Table, text);
         }
     }
+
+    // A spec other than the first is the choice of the table's owner, which counts more than the definition.
+    private static string? WarningOf(TableMetadata table, TimeGrain defined) => table.Partitioning switch
+    {
+        var used when used.SpecId != table.DefaultSpecId =>
+            $"FastLog cannot write its default partition spec {table.DefaultSpecId}, and goes on by {used.Transform}: "
+            + $"keep spec {used.SpecId}, or partition it {TimePartitioning.Writable}",
+        { SpecId: 0 } first when first.Grain != defined =>
+            $"the stored table stays partitioned by {first.Transform}: run 'table delete', and create it with "
+            + $"--partition-by {first.Transform} or another --name",
+        _ => null,
+    };
 }

@@ -22,5 +22,8 @@ public sealed class PlainUsers
         return CryptographicOperations.FixedTimeEquals(Hash(password), hash ?? Nobody) & isKnown;
     }
 
+    /// <summary>What is kept of a user's password; null for an unknown name.</summary>
+    internal byte[]? HashOf(string name) => _hashes.GetValueOrDefault(name);
+
     private static byte[] Hash(string password) => SHA256.HashData(Encoding.UTF8.GetBytes(password));
 }

@@ -4,9 +4,11 @@ using System.Text.Json.Nodes;
 using FastLog.Client;
 using FastLog.Configs;
 using FastLog.Hosting.Tables;
-using FastLog.Iceberg.Catalogs;
 using FastLog.Iceberg.State;
+using FastLog.Metadata.Images;
 using FastLog.Network;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
 using FastLog.Schemas;
 using FastLog.Schemas.Rest;
 using FastLog.Security;
@@ -19,8 +21,11 @@ namespace FastLog.Hosting.Tests.Tables;
 public sealed class HostedTablesTests : IDisposable
 {
     private const string TableList = "iceberg/v1/namespaces/fastlog/tables";
+    private const string ViewList = "iceberg/v1/namespaces/fastlog/views";
     private const string Orders = $"{TableList}/orders";
     private const string Exchange = "urn:ietf:params:oauth:grant-type:token-exchange";
+    private const string Credentials = "client_credentials&client_id=";
+    private const string PlainUsersKey = "listener.name.sasl_plaintext.plain.sasl.jaas.config";
     private const string AdminLogin =
         "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"admin\" password=\"a\"";
 
@@ -30,7 +35,7 @@ public sealed class HostedTablesTests : IDisposable
         "security.inter.broker.protocol=SASL_PLAINTEXT",
         "sasl.enabled.mechanisms=PLAIN",
         "sasl.mechanism.inter.broker.protocol=PLAIN",
-        $"""listener.name.sasl_plaintext.plain.sasl.jaas.config={AdminLogin} user_admin="a" user_bob="b";""",
+        $"""{PlainUsersKey}={AdminLogin} user_admin="a" user_bob="b";""",
         "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
         "super.users=User:admin",
     ];
@@ -49,6 +54,9 @@ public sealed class HostedTablesTests : IDisposable
         Assert.Equal("""{"namespaces":[["fastlog"]]}""", await http.GetStringAsync("iceberg/v1/namespaces"));
         Assert.Equal("""{"namespaces":[]}""", await http.GetStringAsync("iceberg/v1/namespaces?parent=fastlog"));
         Assert.Empty(await ListAsync(http));
+        Assert.Equal("""{"identifiers":[]}""", await http.GetStringAsync($"{ViewList}?pageToken="));
+        Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(http, "GET", $"{ViewList}/orders"));
+        Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(http, "GET", "iceberg/v1/namespaces/other/views"));
         Assert.Equal(HttpStatusCode.NoContent, await StatusAsync(http, "HEAD", "iceberg/v1/namespaces/fastlog"));
         Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(http, "GET", "iceberg/v1/namespaces/other/tables"));
         Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(http, "HEAD", Orders));
@@ -68,16 +76,7 @@ public sealed class HostedTablesTests : IDisposable
         using var registry =
             new SchemaRegistryClient(new() { Urls = [node.SchemaRegistryUrl!], BasicUserInfo = "admin:a" });
         var id = await registry.RegisterAsync("orders-value", new SchemaSource(SchemaType.Avro, "\"int\""));
-        var client = new ClientOptions
-        {
-            BootstrapServers = node.BootstrapServers,
-            Security = ClientSecurity.FromProperties(new Dictionary<string, string>
-            {
-                ["security.protocol"] = "SASL_PLAINTEXT",
-                ["sasl.mechanism"] = "PLAIN",
-                ["sasl.jaas.config"] = $"{AdminLogin};",
-            }),
-        };
+        var client = AdminOf(node);
 
         await CreateOrdersAsync(client, ValueMode.Schema, id);
 
@@ -111,23 +110,66 @@ public sealed class HostedTablesTests : IDisposable
     }
 
     [Fact]
-    public async Task A_token_holds_at_every_broker_until_it_expires()
+    public async Task A_token_ends_with_its_password_whether_PLAIN_or_SCRAM()
     {
-        await using var node = await StartAsync();
-        await using var ledger = new TableLedger(new ClientOptions { BootstrapServers = node.BootstrapServers });
-        await ledger.CreateTopicAsync(Wait.Timeout());
-        var clock = new ManualClock();
-        using var lake = Lake.Open(new() { WarehouseUrl = $"file://{_scratch.Path}/lake" }, ledger, clock);
-        CatalogTokens one = new(() => Task.FromResult(lake.Own), clock);
-        CatalogTokens other = new(() => Task.FromResult(lake.Own), clock);
+        string[] mechanisms = ["SCRAM-SHA-256"];
+        await using var node = await StartAsync(Secured);
+        await using var admin = new AdminClient(AdminOf(node));
+        using HttpClient bob = HttpOf(node.HttpEndPoints[0].Port), eve = HttpOf(node.HttpEndPoints[0].Port);
+        await admin.SetPasswordAsync("eve", "e", mechanisms);
+        await Wait.UntilAsync(async () => await LogInAsync(eve, $"{Credentials}eve&client_secret=e") is null);
+        Assert.Null(await LogInAsync(bob, $"{Credentials}bob&client_secret=b"));
+        Assert.Null(await RenewAsync(eve));
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(eve, "GET", TableList));
 
-        var token = await one.IssueAsync("bob", "b", Wait.Timeout());
+        await admin.SetPasswordAsync("eve", "f", mechanisms);
 
-        Assert.Equal(("bob", "b"), await other.OpenAsync(token, Wait.Timeout()));
-        await Assert.ThrowsAsync<CatalogRefusal>(() => other.OpenAsync(token[..56], Wait.Timeout()));
-        await Assert.ThrowsAsync<CatalogRefusal>(() => other.OpenAsync($"{token}!", Wait.Timeout()));
-        clock.Advance(TimeSpan.FromSeconds(CatalogTokens.LifetimeSeconds));
-        await Assert.ThrowsAsync<CatalogRefusal>(() => one.OpenAsync(token, Wait.Timeout()));
+        await Wait.UntilAsync(async () => await StatusAsync(eve, "GET", TableList) == HttpStatusCode.Unauthorized);
+        Assert.Equal("invalid_client", await RenewAsync(eve));
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(bob, "GET", TableList));
+
+        await admin.IncrementalAlterConfigsAsync(
+            ConfigResourceType.Broker,
+            $"{node.Config.NodeId}",
+            [new(PlainUsersKey, ConfigChangeKind.Set, $"""{AdminLogin} user_admin="a" user_bob="c";""")]);
+
+        await Wait.UntilAsync(async () => await StatusAsync(bob, "GET", TableList) == HttpStatusCode.Unauthorized);
+        Assert.Equal("invalid_client", await RenewAsync(bob));
+    }
+
+    [Fact]
+    public async Task An_engine_keeps_encrypted_tokens_until_no_broker_needs_them()
+    {
+        await using var node = await StartAsync([.. Secured, $"iceberg.warehouse.url=file://{_scratch.Path}/lake"]);
+        await using var admin = new AdminClient(AdminOf(node));
+        using var engine = HttpOf(node.HttpEndPoints[0].Port);
+        var old = new BrokerRegistrationRequest
+        {
+            BrokerId = 9,
+            ClusterId = node.ClusterId,
+            IncarnationId = Guid.NewGuid(),
+        };
+        old.LogDirs.Add(Guid.NewGuid());
+        foreach (var supported in FeatureLevels.Supported.Append(FeatureLevels.Schemas))
+        {
+            var feature = old.Features.Add();
+            (feature.Name, feature.MinSupportedVersion, feature.MaxSupportedVersion) = supported;
+        }
+
+        Assert.Equal(ErrorCode.None, (await node.Server.Node.ControllerApis.RegisterBrokerAsync(old)).ErrorCode);
+        await Wait.UntilAsync(() => node.Server.Image.FindBroker(old.BrokerId) is not null);
+        Assert.Null(await LogInAsync(engine, $"{Credentials}bob&client_secret=b"));
+        Assert.Null(await RenewAsync(engine));
+        Assert.True(EncryptedTokens.IsOwn(engine.DefaultRequestHeaders.Authorization!.Parameter!));
+
+        await admin.UnregisterBrokerAsync(old.BrokerId);
+        await Wait.UntilAsync(() => node.Server.Image.FindBroker(old.BrokerId) is null);
+
+        Assert.Empty(await ListAsync(engine));
+        Assert.Null(await RenewAsync(engine));
+        Assert.True(CatalogTokens.IsOwn(engine.DefaultRequestHeaders.Authorization!.Parameter!));
+        Assert.Empty(await ListAsync(engine));
+        Assert.Null(TokenUpgrade.FindOldBroker(node.Server.Image.Brokers.ToArray()));
     }
 
     [Fact]
@@ -237,6 +279,17 @@ public sealed class HostedTablesTests : IDisposable
             new TableDefinition("orders", "orders") { Values = values, CommitIntervalMs = 1000 }, Wait.Timeout());
     }
 
+    private static ClientOptions AdminOf(NodeHost node) => new()
+    {
+        BootstrapServers = node.BootstrapServers,
+        Security = ClientSecurity.FromProperties(new Dictionary<string, string>
+        {
+            ["security.protocol"] = "SASL_PLAINTEXT",
+            ["sasl.mechanism"] = "PLAIN",
+            ["sasl.jaas.config"] = $"{AdminLogin};",
+        }),
+    };
+
     private static HttpClient HttpOf(int port, string? login = null) => new()
     {
         BaseAddress = new Uri($"http://127.0.0.1:{port}"),
@@ -260,6 +313,9 @@ public sealed class HostedTablesTests : IDisposable
         http.DefaultRequestHeaders.Authorization = new("Bearer", (string)answer["access_token"]!);
         return null;
     }
+
+    private static Task<string?> RenewAsync(HttpClient http) =>
+        LogInAsync(http, $"{Exchange}&subject_token={http.DefaultRequestHeaders.Authorization!.Parameter}");
 
     private static Task UntilWrittenAsync(HttpClient http) => Wait.UntilAsync(async () =>
     {

@@ -34,11 +34,11 @@ public sealed class RestCatalogTests
         string[] expected =
         [
             "GET /api/v1/config?warehouse=s3%3A%2F%2Flake",
-            "GET /api/v1/c/a%2Fb/namespaces/fastlog/tables/orders",
+            "GET /api/v1/c/a%2Fb/namespaces/fastlog/tables/orders?snapshots=refs",
             "GET /api/v1/c/a%2Fb/namespaces/fastlog",
             "POST /api/v1/c/a%2Fb/namespaces",
             "POST /api/v1/c/a%2Fb/namespaces/fastlog/tables",
-            "GET /api/v1/c/a%2Fb/namespaces/fastlog/tables/orders",
+            "GET /api/v1/c/a%2Fb/namespaces/fastlog/tables/orders?snapshots=refs",
         ];
         Assert.Equal(expected, _server.Requests.Select(request => request.Line));
     }
@@ -96,6 +96,32 @@ public sealed class RestCatalogTests
     }
 
     [Fact]
+    public async Task A_commit_allocates_no_more_for_a_long_history_than_for_a_short_one()
+    {
+        using var catalog = Open(Config);
+        _server.Then(200);
+        await AllocatedAsync(10);
+
+        Assert.InRange(await AllocatedAsync(20_000), 0, await AllocatedAsync(10) + 200_000);
+
+        async Task<long> AllocatedAsync(int count)
+        {
+            var summary = new Dictionary<string, string> { ["fastlog.progress"] = new('x', 700) };
+            var snapshots = Enumerable.Range(1, count).Select(id => new Snapshot(id, id - 1, id, 0, "", summary, 0));
+            var table = Table with { Snapshots = [.. snapshots], CurrentSnapshotId = count };
+            _server.Then(200, new JsonObject { ["metadata"] = table.ToJson() }.ToJsonString());
+
+            // The server never waits, so all of the commit runs on this thread.
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            var commit = catalog.CommitAsync(Name, SmallTable.Mark(Table, "a"), Token);
+            var allocatedBytes = GC.GetAllocatedBytesForCurrentThread() - before;
+            Assert.True(commit.IsCompleted);
+            Assert.Equal(count, Assert.Single((await commit).Snapshots).Id);
+            return allocatedBytes;
+        }
+    }
+
+    [Fact]
     public async Task A_token_is_renewed_before_it_expires_and_when_it_is_refused()
     {
         _server.Then(200, """{"access_token":"one","expires_in":100}""").Then(200).Then(404)
@@ -135,7 +161,7 @@ public sealed class RestCatalogTests
         using var connection =
             new RestConnection(Config with { SigV4Service = "s3tables" }, s3, _clock, _server.Then(200));
 
-        await connection.SendAsync("arn%3Aaws%2Fb/namespaces", [], Token);
+        await connection.SendAsync("arn%3Aaws%2Fb/namespaces", [], isWanted: null, Token);
 
         Assert.Equal(
             "AWS4-HMAC-SHA256 Credential=id/20231114/eu-west-1/s3tables/aws4_request, "

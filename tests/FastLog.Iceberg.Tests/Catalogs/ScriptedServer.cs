@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text;
 
 namespace FastLog.Iceberg.Tests.Catalogs;
 
@@ -7,13 +8,13 @@ internal sealed class ScriptedServer : HttpMessageHandler
 {
     public const int BrokenConnection = 0;
 
-    private readonly Queue<(int Status, string Body)> _answers = new();
+    private readonly Queue<(int Status, byte[] Body)> _answers = new();
 
     public List<(string Line, string? Authorization, string Body)> Requests { get; } = [];
 
     public ScriptedServer Then(int status, string body = "{}")
     {
-        _answers.Enqueue((status, body));
+        _answers.Enqueue((status, Encoding.UTF8.GetBytes(body)));
         return this;
     }
 
@@ -27,6 +28,6 @@ internal sealed class ScriptedServer : HttpMessageHandler
         var (status, body) = _answers.Dequeue();
         return status == BrokenConnection
             ? throw new HttpRequestException("The connection was reset.")
-            : new HttpResponseMessage((HttpStatusCode)status) { Content = new StringContent(body) };
+            : new HttpResponseMessage((HttpStatusCode)status) { Content = new ByteArrayContent(body) };
     }
 }

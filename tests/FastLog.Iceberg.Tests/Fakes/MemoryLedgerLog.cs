@@ -43,6 +43,8 @@ internal sealed class MemoryLedgerLog : ILedgerLog
         await (AfterAppend?.Invoke(record) ?? Task.CompletedTask);
     }
 
+    public Task HastenCompactionAsync(CancellationToken cancellation) => Task.FromResult(Compact());
+
     public void Add(LedgerRecord record)
     {
         lock (_lock)

@@ -30,10 +30,10 @@ public sealed class TableMetadataTests
     private static readonly StructType OtherColumns = new([new Field(10, "id", PrimitiveType.Uuid, false)]);
 
     [Fact]
-    public void Another_engines_table_is_read_with_its_first_partition_spec()
+    public void Another_engines_table_is_read_with_its_default_partition_spec()
     {
         Assert.Equal("struct<at: timestamptz, prices: map<fixed[3], list<decimal(9, 2)>>>", $"{Table.Schema.Root}");
-        Assert.Equal(new TimePartitioning(1, TimeGrain.Day, "at_day"), Table.Partitioning);
+        Assert.Equal(new TimePartitioning(1, TimeGrain.Hour, "at_hour", 1, 1001), Table.Partitioning);
         Assert.Equal("s3://lake/orders", Table.Location);
         Assert.Equal(70, Assert.Single(Table.Ancestry).Id);
         Assert.Equal(Table.Schema.Root, TableSchema.WithFreshIds(Table.Schema.Root).Root);
@@ -43,7 +43,7 @@ public sealed class TableMetadataTests
     [InlineData("version\": 2", "version\": 3", "format version 3")]
     [InlineData("current-snapshot-id\": 70", "current-snapshot-id\": 69", "current-snapshot-id")]
     [InlineData("current-schema-id\": 3", "current-schema-id\": \"3\"", "current-schema-id")]
-    [InlineData("\"day\"", "\"bucket[4]\"", "by day or by hour")]
+    [InlineData("\"transform\": \"", "\"transform\": \"half-", "can write no partition spec")]
     [InlineData("timestamptz", "variant", "no type 'variant'")]
     [InlineData("null", "nul", "not valid JSON")]
     public void A_table_that_cannot_be_written_safely_is_refused(string text, string replacement, string reason)
@@ -83,7 +83,7 @@ public sealed class TableMetadataTests
     public void A_change_has_the_form_of_the_rest_api()
     {
         var change = TableChange.Of(Table).WithSchema(Table, OtherColumns).WithSnapshot(Next with { ParentId = null })
-            .WithProperties(Append).WithoutProperties(["old"]).WithoutSnapshots([71]);
+            .WithProperties(Append).WithoutProperties(["old"]);
         var expected = JsonNode.Parse("""
             {"requirements": [
               {"type": "assert-table-uuid", "uuid": "5f0c1a52-77aa-4b1e-9c3d-0a1b2c3d4e5f"},
@@ -98,10 +98,10 @@ public sealed class TableMetadataTests
                 "manifest-list": "c", "summary": {"operation": "append"}, "schema-id": 3}},
               {"action": "set-snapshot-ref", "ref-name": "main", "type": "branch", "snapshot-id": 72},
               {"action": "set-properties", "updates": {"operation": "append"}},
-              {"action": "remove-properties", "removals": ["old"]},
-              {"action": "remove-snapshots", "snapshot-ids": [71]}]}
+              {"action": "remove-properties", "removals": ["old"]}]}
             """);
         Assert.Equal(expected!.ToJsonString(), change.ToJson().ToJsonString());
+        Assert.Throws<InvalidOperationException>(change.WithoutSnapshots([71]).ToJson);
     }
 
     [Fact]
@@ -153,14 +153,19 @@ public sealed class TableMetadataTests
     }
 
     [Theory]
-    [InlineData(86_399_999_999, 0, 23)]
-    [InlineData(86_400_000_000, 1, 24)]
-    [InlineData(-1, -1, -1)]
-    [InlineData(-86_400_000_000, -1, -24)]
-    public void Partitions_round_down(long micros, int day, int hour)
+    [InlineData(86_399_999_999, 23, 0, 0, 0)]
+    [InlineData(86_400_000_000, 24, 1, 0, 0)]
+    [InlineData(-1, -1, -1, -1, -1)]
+    [InlineData(-86_400_000_000, -24, -1, -1, -1)]
+    [InlineData(1_709_251_199_999_999, 474_791, 19_782, 649, 54)]
+    [InlineData(1_709_251_200_000_000, 474_792, 19_783, 650, 54)]
+    public void Partitions_round_down(long micros, int hour, int day, int month, int year)
     {
-        Assert.Equal(day, Table.Partitioning.PartitionOf(micros));
-        Assert.Equal(hour, (Table.Partitioning with { Grain = TimeGrain.Hour }).PartitionOf(micros));
+        TimeGrain[] grains = [TimeGrain.Hour, TimeGrain.Day, TimeGrain.Month, TimeGrain.Year, TimeGrain.Nothing];
+
+        Assert.Equal(
+            [hour, day, month, year, 0],
+            grains.Select(grain => (Table.Partitioning with { Grain = grain }).PartitionOf(micros)));
     }
 
     [Fact]

@@ -7,13 +7,15 @@ namespace FastLog.Iceberg.Tests.Upkeep;
 
 public sealed class TableUpkeepTests : IAsyncLifetime
 {
+    private const long HourMs = TimeSpan.MillisecondsPerHour;
+
     private NumbersTable _numbers = null!;
     private TableUpkeep _upkeep = null!;
 
     public async ValueTask InitializeAsync()
     {
         _numbers = await NumbersTable.CreateAsync();
-        _upkeep = new TableUpkeep(_numbers.Catalog, _numbers.Files, _numbers.Clock);
+        _upkeep = new TableUpkeep(_numbers.Catalog, _numbers.Files, HourMs, _numbers.Clock);
     }
 
     public ValueTask DisposeAsync() => default;
@@ -44,7 +46,7 @@ public sealed class TableUpkeepTests : IAsyncLifetime
     {
         var queried = await _numbers.AppendRowsAsync(2);
         await RunAfterAsync(OrphanSweep.AgeMin);
-        Assert.Single((await RunAfterAsync(UpkeepRules.SnapshotRetention)).Snapshots);
+        Assert.Single((await RunAfterAsync(TimeSpan.FromHours(1))).Snapshots);
 
         await RunAfterAsync(OrphanSweep.Interval);
         var replaced = await _numbers.CheckAsync(queried);
@@ -143,20 +145,60 @@ public sealed class TableUpkeepTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(1, UpkeepRules.SnapshotsMax)]
-    [InlineData(1000, 5)]
-    public async Task Snapshots_expire_by_age_and_by_number(int intervalSeconds, int kept)
+    [InlineData(HourMs, 1, 0, 150)]
+    [InlineData(HourMs, 1000, 0, 5)]
+    [InlineData(24 * HourMs, 1000, 0, 88)]
+    [InlineData(long.MaxValue, 1000, 0, 150)]
+    [InlineData(0, 1, 0, 1)]
+    [InlineData(HourMs, 1, 100_000, 49)]
+    public async Task Snapshots_expire_by_age_and_by_size(
+        long retentionMs, int intervalSeconds, int extraBytes, int kept)
     {
-        var table = await _numbers.LoadAsync();
-        for (var id = 1; id <= 150; id++)
+        var summary = new Dictionary<string, string> { ["fastlog.extra"] = new('x', extraBytes) };
+        var table = await _numbers.AppendAsync();
+        var change = TableChange.Of(table);
+        var snapshot = table.CurrentSnapshot!;
+        for (var id = 2; id <= 150; id++)
         {
             _numbers.Clock.Advance(TimeSpan.FromSeconds(intervalSeconds));
-            var snapshot = new Snapshot(id, table.CurrentSnapshotId, id, _numbers.Clock.NowMs, "", table.Properties, 0);
-            table = TableChange.Of(table).WithSnapshot(snapshot).ApplyTo(table, _numbers.Clock.NowMs);
+            snapshot = new Snapshot(id, snapshot.Id, id, _numbers.Clock.NowMs, snapshot.ManifestList, summary, 0);
+            change = change with { Updates = change.WithSnapshot(snapshot).Updates };
         }
 
-        var expired = UpkeepRules.ChooseExpired(table, _numbers.Clock.GetUtcNow());
-        Assert.Equal(Enumerable.Range(1, 150 - kept), expired.Select(id => (int)id).Order());
+        await _numbers.CommitAsync(change);
+        _upkeep = new TableUpkeep(_numbers.Catalog, _numbers.Files, retentionMs, _numbers.Clock);
+
+        table = await RunAfterAsync(TimeSpan.Zero);
+
+        Assert.Equal(Enumerable.Range(151 - kept, kept), table.Snapshots.Select(one => (int)one.SequenceNumber));
+        Assert.Equal(extraBytes > 0, _upkeep.HasExpiredEarly);
+    }
+
+    [Fact]
+    public async Task Old_metadata_files_go_in_the_second_sweep_unless_another_cluster_has_gone_further()
+    {
+        var sweep = new VersionSweep(_numbers.Files, _numbers.Clock);
+        var sweepOfCopy = new VersionSweep(_numbers.Files, _numbers.Clock);
+        var copy = await _numbers.AppendRowsAsync(15);
+        var early = await _numbers.AppendRowsAsync(2);
+        await sweep.RunAsync(early, default);
+        await sweepOfCopy.RunAsync(copy, default);
+        var late = await _numbers.AppendRowsAsync(13);
+        await sweep.RunAsync(late, default);
+        _numbers.Clock.Advance(VersionSweep.Interval);
+        await sweepOfCopy.RunAsync(copy, default);
+        Assert.Equal(Enumerable.Range(0, 31), Versions());
+
+        await sweep.RunAsync(late, default);
+        Assert.Equal(Enumerable.Range(17, 14), Versions());
+
+        _numbers.Clock.Advance(VersionSweep.Interval);
+        await sweep.RunAsync(late, default);
+        Assert.Equal(Enumerable.Range(20, TableChange.MetadataLogEntriesMax + 1), Versions());
+        await _numbers.CheckAsync(late);
+
+        IEnumerable<int> Versions() =>
+            _numbers.Files.Contents.Keys.Select(path => (int?)TablePaths.VersionOf(late, path)).OfType<int>().Order();
     }
 
     [Theory]
@@ -213,7 +255,8 @@ public sealed class TableUpkeepTests : IAsyncLifetime
     };
 
     private Task RunRivalAsync() =>
-        new TableUpkeep(_numbers.Catalog.Own, _numbers.Files, _numbers.Clock).RunAsync(NumbersTable.Name, [], default);
+        new TableUpkeep(_numbers.Catalog.Own, _numbers.Files, HourMs, _numbers.Clock)
+            .RunAsync(NumbersTable.Name, [], default);
 
     private async Task<TableMetadata> RunAfterAsync(TimeSpan pause, params string[] pendingFiles)
     {

@@ -6,6 +6,7 @@ using FastLog.Iceberg.Format;
 using FastLog.Iceberg.Snapshots;
 using FastLog.Iceberg.State;
 using FastLog.Iceberg.Status;
+using FastLog.Iceberg.Tests.Fakes;
 using FastLog.Iceberg.Tests.Columns;
 using FastLog.Iceberg.Upkeep;
 using FastLog.Iceberg.Writing;
@@ -155,6 +156,24 @@ public sealed class TableWorkerTests : IAsyncLifetime
         var running = await ReportAsync(report => report is { State: TableState.Running, Problems: [_] });
         Assert.Equal(TimeGrain.Hour, running.Definition.Partitioning);
         Assert.Contains("stays partitioned by hour", running.Problems[0]);
+    }
+
+    [Fact]
+    public async Task A_worker_warns_of_a_users_table_near_its_limit_and_removes_no_snapshot()
+    {
+        var owner = new OwnersCatalog();
+        await _lake.OpenAsync(source: await SourceAsync(), catalog: owner.Open());
+        owner.AddHistory(TestLake.Name, 850_000);
+        var count = owner.Tables[TestLake.Name]["snapshots"]!.AsArray().Count;
+        await ProduceAsync(1);
+
+        Start("a", owner.Open(new CatalogLimits(1_000_000)));
+
+        await ReportAsync(report => report.Rows == 1 && report.Problems.Any(one => one.Contains("every 30 minutes")));
+        await _stop.CancelAsync();
+        await Task.WhenAll(_workers);
+        Assert.DoesNotContain("remove-snapshots", owner.Actions);
+        Assert.Equal(count + 1, owner.Tables[TestLake.Name]["snapshots"]!.AsArray().Count);
     }
 
     [Fact]

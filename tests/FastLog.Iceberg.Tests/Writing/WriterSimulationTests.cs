@@ -150,7 +150,8 @@ public sealed class WriterSimulationTests(ITestOutputHelper output)
             }
             else if (Happens(20))
             {
-                await new TableUpkeep(this, _lake.Files, _clock).RunAsync(TestLake.Name, [], Token);
+                await new TableUpkeep(this, _lake.Files, TimeSpan.MillisecondsPerHour, _clock)
+                    .RunAsync(TestLake.Name, [], Token);
             }
         }
 
