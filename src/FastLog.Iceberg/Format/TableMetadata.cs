@@ -99,7 +99,7 @@ internal sealed record TableMetadata
         var sourceId = schema.Find(TimePartitioning.SourceName)?.Id;
         var specs = json.Items("partition-specs")
             .Select(spec => TimePartitioning.FromJson(spec, sourceId)).OfType<TimePartitioning>().ToList();
-        var defaultSpecId = json.Required<int>("default-spec-id");
+        var defaultSpecId = json.Optional<int>("default-spec-id") ?? 0;
         return new TableMetadata
         {
             Uuid = Guid.TryParse(json.Required<string>("table-uuid"), out var uuid)

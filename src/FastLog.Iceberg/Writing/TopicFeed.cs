@@ -29,6 +29,7 @@ internal sealed class TopicFeed(
     // How soon a table without new records gives memory to those that have some.
     private static readonly TimeSpan ShareInterval = TimeSpan.FromSeconds(1);
 
+    private readonly TimeSpan _interval = TimeSpan.FromMilliseconds(context.Definition.CommitIntervalMs);
     private readonly Guid _topicId = UuidText.Parse(appender.Tables.Progress.TopicId);
     private readonly HashSet<TopicAndPartition> _damaged = [];
 
@@ -42,9 +43,8 @@ internal sealed class TopicFeed(
 
     private bool HasRecords => appender.Advance.Reached.Count > 0;
 
-    private TimeSpan Interval => Min(
-        TimeSpan.FromMilliseconds(condition.CommitIntervalMs),
-        _hasCommittedRecords ? TimeSpan.MaxValue : FirstCommitAfter);
+    private TimeSpan Interval =>
+        _hasCommittedRecords ? TimeSpan.FromMilliseconds(condition.CommitIntervalMs) : Min(_interval, FirstCommitAfter);
 
     private TimeSpan UntilCommit => Interval - context.Time.GetElapsedTime(_committedAt);
 

@@ -5,7 +5,6 @@ using FastLog.Client;
 using FastLog.Configs;
 using FastLog.Hosting.Tables;
 using FastLog.Iceberg.State;
-using FastLog.Metadata.Images;
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -14,6 +13,7 @@ using FastLog.Schemas.Rest;
 using FastLog.Security;
 using FastLog.Security.Authorization;
 using Microsoft.Extensions.Logging.Abstractions;
+using FeatureLevels = FastLog.Metadata.Images.FeatureLevels;
 
 namespace FastLog.Hosting.Tests.Tables;
 

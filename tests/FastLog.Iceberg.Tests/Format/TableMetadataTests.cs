@@ -39,6 +39,14 @@ public sealed class TableMetadataTests
         Assert.Equal(Table.Schema.Root, TableSchema.WithFreshIds(Table.Schema.Root).Root);
     }
 
+    [Fact]
+    public void A_table_that_names_no_default_spec_is_written_by_its_first()
+    {
+        var table = TableMetadata.Parse(Encoding.UTF8.GetBytes(Foreign.Replace("\"default-spec-id\": 1,", "")));
+
+        Assert.Equal(new TimePartitioning(1, TimeGrain.Day, "at_day"), table.Partitioning);
+    }
+
     [Theory]
     [InlineData("version\": 2", "version\": 3", "format version 3")]
     [InlineData("current-snapshot-id\": 70", "current-snapshot-id\": 69", "current-snapshot-id")]
