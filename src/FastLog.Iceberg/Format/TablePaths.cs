@@ -37,7 +37,7 @@ internal static partial class TablePaths
     /// </summary>
     public static TableSchema? SchemaOf(TableMetadata table, string manifest) => OwnId(table, manifest) is null
         ? null
-        : table.Schemas.LastOrDefault(schema => manifest.EndsWith(ManifestEndOf(table, schema), StringComparison.Ordinal));
+        : table.Schemas.LastOrDefault(one => manifest.EndsWith(ManifestEndOf(table, one), StringComparison.Ordinal));
 
     /// <summary>The version in the name of one of this table's metadata files; null for any other file.</summary>
     public static long? VersionOf(TableMetadata table, string path) =>

@@ -29,8 +29,9 @@ internal sealed class TableAppender
     {
         (_context, Tables, Memory) = (context, tables, new MemoryShare(context.Memory, context.Definition.Name));
         (_rows, _rejected) = (NewRows(), NewRejected());
+        var main = tables.Main.WithoutSnapshots();
         _binder = new RecordBinder(
-            context.Definition, tables.Main, context.Lake.Limits.IsLowerCase, context.Registry, context.Time);
+            context.Definition, main, context.Lake.Limits.IsLowerCase, context.Registry, context.Time);
         Advance = new Advance(tables.Progress);
         UpdateShare();
     }
@@ -158,7 +159,7 @@ internal sealed class TableAppender
         if (!_rows.Fit(Tables.Main))
         {
             _rows = NewRows();
-            _binder.Follow(Tables.Main);
+            _binder.Follow(Tables.Main.WithoutSnapshots());
         }
 
         if (!_rejected.Fit(Tables.Rejected))
