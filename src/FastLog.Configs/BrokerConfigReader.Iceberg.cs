@@ -16,7 +16,7 @@ internal sealed partial class BrokerConfigReader
             BufferBytes = Long(IcebergConfig.BufferKey),
             WarehouseUrl = TextIfAny(IcebergConfig.WarehouseKey) is { } url ? CheckedWarehouse(url) : null,
             Namespace = TableNamespace(),
-            SnapshotRetentionMs = Long(IcebergConfig.SnapshotRetentionKey),
+            SnapshotRetentionMs = LongIfAny(IcebergConfig.SnapshotRetentionKey),
             S3 = S3(),
             Azure = Azure(),
             Catalog = RestCatalog(),

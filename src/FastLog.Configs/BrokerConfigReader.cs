@@ -276,6 +276,8 @@ internal sealed partial class BrokerConfigReader
 
     private long Long(string name) => (long)Read(name);
 
+    private long? LongIfAny(string name) => _values.Get(name).Value is null ? null : Long(name);
+
     private double Number(string name) => (double)Read(name);
 
     private bool Flag(string name) => (bool)Read(name);

@@ -30,8 +30,8 @@ internal sealed record IcebergConfig
     /// <summary><see cref="NamespaceKey"/>.</summary>
     public string Namespace { get; init; } = "fastlog";
 
-    /// <summary><see cref="SnapshotRetentionKey"/>.</summary>
-    public long SnapshotRetentionMs { get; init; } = TimeSpan.MillisecondsPerHour;
+    /// <summary><see cref="SnapshotRetentionKey"/>; null for a short history.</summary>
+    public long? SnapshotRetentionMs { get; init; }
 
     /// <summary>How S3 is reached. Tables share these keys with tiered storage.</summary>
     public S3Config S3 { get; init; } = new();

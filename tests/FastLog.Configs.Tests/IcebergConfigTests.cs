@@ -14,6 +14,13 @@ public sealed class IcebergConfigTests
     }
 
     [Fact]
+    public void The_retention_of_snapshots_has_a_value_only_when_it_is_set()
+    {
+        Assert.Null(Read().SnapshotRetentionMs);
+        Assert.Equal(3_600_000, Read("iceberg.snapshot.retention.ms=3600000").SnapshotRetentionMs);
+    }
+
+    [Fact]
     public void A_catalog_and_a_store_need_no_tiered_storage_and_show_no_secret()
     {
         var config = Read(

@@ -142,21 +142,19 @@ internal sealed class ClusterReaders(
         }
 
         // Read after the check, this could be the key of a password that has just replaced the given one.
-        var scram = ScramKeysOf(name).FirstOrDefault();
+        var scram = ScramKeyOf(name);
         return DelayFailureAsync(logins.Users.Check(name, password) is null ? plain : scram ?? plain);
     }
 
     private Task<byte[]?> CheckProofAsync(string name, Func<byte[], bool> fits) => DelayFailureAsync(
-        ScramKeysOf(name).Concat(PlainUsers.Select(users => users.HashOf(name)).OfType<byte[]>()).FirstOrDefault(fits));
+        PlainUsers.Select(users => users.HashOf(name)).Prepend(ScramKeyOf(name)).OfType<byte[]>().FirstOrDefault(fits));
 
-    // The first is the one that a password is checked against.
-    private List<byte[]> ScramKeysOf(string name) =>
-    [
-        .. new[] { ScramMechanism.Sha512, ScramMechanism.Sha256 }
-            .Select(mechanism => logins.Users.Find(mechanism, name, isToken: false))
-            .Where(user => user.Identity is not null)
-            .Select(user => user.Credential.StoredKey.ToArray()),
-    ];
+    // Only the key that a password is checked against, or a token would outlive a password that HTTP refuses.
+    private byte[]? ScramKeyOf(string name) => new[] { ScramMechanism.Sha512, ScramMechanism.Sha256 }
+        .Select(mechanism => logins.Users.Find(mechanism, name, isToken: false))
+        .Where(user => user.Identity is not null)
+        .Select(user => user.Credential.StoredKey.ToArray())
+        .FirstOrDefault();
 
     private async Task<byte[]?> DelayFailureAsync(byte[]? secret)
     {

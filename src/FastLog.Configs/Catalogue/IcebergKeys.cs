@@ -25,9 +25,9 @@ internal static class IcebergKeys
             + "beside the log directory of a single broker.").Used(),
         TextKey(IcebergConfig.NamespaceKey, "fastlog", Any, Low, ReadOnly,
             "The namespace of the tables in their catalog.").Used(),
-        LongKey(IcebergConfig.SnapshotRetentionKey, "3600000", AtLeast(0), Low, ReadOnly,
+        LongKey(IcebergConfig.SnapshotRetentionKey, null, AtLeast(0), Low, ReadOnly,
             "How long the built-in catalog keeps a snapshot after the next one has replaced it. The oldest go sooner "
-            + "if a table's snapshots take more than 5 MB.").Used(),
+            + "if a table's snapshots take more than 5 MB. By default an hour, but at most 100 snapshots.").Used(),
         TextKey(IcebergConfig.RegistryKey, null, Any, Low, ReadOnly,
             "URLs of a schema registry other than the cluster's own, separated by commas.").Used(),
         PasswordKey(IcebergConfig.RegistryUserKey, Low, ReadOnly,

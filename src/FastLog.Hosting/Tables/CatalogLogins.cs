@@ -63,7 +63,10 @@ internal sealed class CatalogLogins(
         var user = await CheckAsync(login, http);
         if (login.Fits is not null || findOldBroker() is not { } oldId)
         {
-            return await _signed.IssueAsync(name, user?.Secret ?? [], http.RequestAborted);
+            // An engine's token that holds at all brokers must not be replaced by one that holds only here.
+            return login.IsEncrypted && !await _signed.ShareKeyAsync(http.RequestAborted)
+                ? await _encrypted.IssueAsync(name, login.Password, http.RequestAborted)
+                : await _signed.IssueAsync(name, user?.Secret ?? [], http.RequestAborted);
         }
 
         if (Interlocked.Exchange(ref _reportedBrokerId, oldId) != oldId)
@@ -91,7 +94,7 @@ internal sealed class CatalogLogins(
                 return new Login(claimed, Password: "", fits);
             case { } token when EncryptedTokens.IsOwn(token):
                 var (name, password) = await _encrypted.OpenAsync(token, http.RequestAborted);
-                return new Login(name, password);
+                return new Login(name, password, IsEncrypted: true);
             default:
                 var reader = BasicAuthentication.Read(http.Features);
                 return new Login(reader.Name, reader.Password);
@@ -121,5 +124,6 @@ internal sealed class CatalogLogins(
     }
 
     /// <summary>A name with its password, or with the check of a signed token.</summary>
-    private readonly record struct Login(string? Name, string Password, Func<byte[], bool>? Fits = null);
+    private readonly record struct Login(
+        string? Name, string Password, Func<byte[], bool>? Fits = null, bool IsEncrypted = false);
 }

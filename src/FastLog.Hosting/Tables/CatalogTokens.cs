@@ -27,6 +27,10 @@ internal sealed class CatalogTokens(Func<Task<OwnCatalog?>> findCatalogAsync, Ti
 
     public static bool IsOwn(string token) => token.StartsWith(Prefix, StringComparison.Ordinal);
 
+    /// <summary>False if a failure of the ledger would make other brokers refuse a new token.</summary>
+    public async Task<bool> ShareKeyAsync(CancellationToken cancellation) =>
+        await _keys.ShareAsync(cancellation) is not null;
+
     /// <summary>A token that holds as long as <paramref name="secret"/> is the hash of the user's password.</summary>
     public async Task<string> IssueAsync(string name, byte[] secret, CancellationToken cancellation)
     {

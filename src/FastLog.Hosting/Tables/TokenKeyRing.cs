@@ -29,7 +29,10 @@ internal sealed class TokenKeyRing(TokenKeyUse use, Func<Task<OwnCatalog?>> find
     }
 
     /// <summary>The key for a new token.</summary>
-    public async Task<byte[]> ChooseAsync(CancellationToken cancellation)
+    public async Task<byte[]> ChooseAsync(CancellationToken cancellation) => await ShareAsync(cancellation) ?? _ownKey;
+
+    /// <summary>The ledger's key, which is stored if need be. Null if the ledger fails before one is known.</summary>
+    public async Task<byte[]?> ShareAsync(CancellationToken cancellation)
     {
         try
         {
@@ -38,7 +41,7 @@ internal sealed class TokenKeyRing(TokenKeyUse use, Func<Task<OwnCatalog?>> find
         catch (Exception e) when (e is CatalogException or CatalogRefusal)
         {
             // Iceberg's Java library never logs in again after a renewal has failed.
-            return _sharedKeys.FirstOrDefault(_ownKey);
+            return _sharedKeys.FirstOrDefault();
         }
 
         if (_sharedKeys is [var shared, ..])
@@ -49,13 +52,13 @@ internal sealed class TokenKeyRing(TokenKeyUse use, Func<Task<OwnCatalog?>> find
         try
         {
             await ((await findCatalogAsync())?.AddTokenKeyAsync(use, _ownKey, cancellation) ?? Task.CompletedTask);
+            return _ownKey;
         }
-        catch (KafkaException)
+        catch (Exception e) when (e is KafkaException or CatalogRefusal)
         {
-            // A mirror's ledger takes no records. As before the first table, the token then holds only here.
+            // A mirror's ledger takes no records. As before the first table, a token then holds only here.
+            return null;
         }
-
-        return _ownKey;
     }
 
     // Requests without a login get here, so they share one read, and cannot queue up before the writers' commits.

@@ -21,7 +21,6 @@ internal sealed class TokenUpgrade(TableLedger ledger, Func<int?> findOldBroker,
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(5);
 
     private long _waitingSince = time.GetTimestamp();
-    private bool _isErasureDue;
 
     /// <summary>
     /// A broker that would refuse a signed token. One that is down counts, because it may return as it was. Kafka's
@@ -54,20 +53,13 @@ internal sealed class TokenUpgrade(TableLedger ledger, Func<int?> findOldBroker,
         }
     }
 
-    // A deleted key stays in the topic until compaction, to which a ledger without running tables never gets by itself.
     private async Task DestroyKeysAsync(CancellationToken cancellation)
     {
         try
         {
-            if (await ledger.DeleteEncryptionKeysAsync(cancellation))
+            if (await ledger.DestroyEncryptionKeysAsync(cancellation))
             {
                 log.LogInformation("Deleted the key of the catalog's encrypted tokens, which have all expired");
-                _isErasureDue = true;
-            }
-            else if (_isErasureDue)
-            {
-                _isErasureDue = false;
-                await ledger.HastenCompactionAsync(cancellation);
             }
         }
         catch (KafkaException e)

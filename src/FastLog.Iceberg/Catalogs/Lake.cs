@@ -13,8 +13,8 @@ internal sealed class Lake(ICatalog catalog, ITableFiles files) : IDisposable
 
     public CatalogLimits Limits { get; } = (catalog as RestCatalog)?.Limits ?? new();
 
-    /// <summary>How long <see cref="Own"/> keeps snapshots.</summary>
-    public long SnapshotRetentionMs { get; init; } = new IcebergConfig().SnapshotRetentionMs;
+    /// <summary>How long <see cref="Own"/> keeps snapshots; null unless the operator has chosen.</summary>
+    public long? SnapshotRetentionMs { get; init; }
 
     /// <summary>The catalog if FastLog serves it and maintains its tables; null for the user's.</summary>
     public OwnCatalog? Own => catalog as OwnCatalog;

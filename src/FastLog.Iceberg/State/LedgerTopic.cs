@@ -13,12 +13,14 @@ internal sealed class LedgerTopic(AdminClient admin, ClientOptions? options) : I
     /// <summary>Compaction leaves younger records alone, and they replace no older one yet.</summary>
     public const int CompactionLagMs = 10 * 60_000;
 
+    /// <summary>Holds once compaction has been hastened.</summary>
+    public const int CompactionLagMsMax = 60 * 60_000;
+
     public const int TombstoneRetentionMs = 60 * 60_000;
 
     private const string Name = TableLedger.Topic;
     private const string PolicyKey = "cleanup.policy";
     private const string Policy = "compact";
-    private const int CompactionLagMsMax = 60 * 60_000;
     private const int ReplicasMax = 3;
     private const int CreationPauseMs = 100;
     private const int ReadBytesMax = 1 << 20;
@@ -128,7 +130,7 @@ internal sealed class LedgerTopic(AdminClient admin, ClientOptions? options) : I
         }
         catch (KafkaException e)
         {
-            throw new KafkaException(e.ErrorCode, $"{e.Message} (set {LagKey}={CompactionLagMsMax} on {Name})", e);
+            throw new KafkaException(e.ErrorCode, $"setting {LagKey} on {Name} failed: {e.Message}", e);
         }
     }
 

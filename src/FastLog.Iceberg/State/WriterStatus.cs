@@ -20,6 +20,7 @@ internal sealed record WriterStatus(string Table, string WriterId)
     public string? Error { get; init; }
 
     /// <summary>That of the stored table, which its definition cannot change.</summary>
+    /// <remarks>Only day or hour: release 0.7.0 drops a status with any other value.</remarks>
     public TimeGrain? Partitioning { get; init; }
 
     /// <summary>What only a writer can see, and does not stop it yet.</summary>

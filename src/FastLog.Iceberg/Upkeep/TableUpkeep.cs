@@ -9,7 +9,7 @@ namespace FastLog.Iceberg.Upkeep;
 /// caller at a time and should live long, because it deletes only what it has found unused twice. Instances in several
 /// processes waste work, but do no harm.
 /// </summary>
-internal sealed class TableUpkeep(ICatalog catalog, ITableFiles files, long snapshotRetentionMs, TimeProvider time)
+internal sealed class TableUpkeep(ICatalog catalog, ITableFiles files, long? snapshotRetentionMs, TimeProvider time)
 {
     /// <summary>Nobody may commit an older file, or put it into an outbox: a sweep could be deleting it.</summary>
     public static readonly TimeSpan UncommittedAgeMax = TimeSpan.FromHours(1);

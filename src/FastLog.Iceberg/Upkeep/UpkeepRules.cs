@@ -14,6 +14,9 @@ internal static class UpkeepRules
     public const int MergedFilesMax = 256;
     public const int SimilarFilesMin = 8;
 
+    // A commit's memory grows with the snapshots, so only the operator's choice keeps more.
+    private const int DefaultSnapshotsMax = 100;
+
     // About what JSON adds to a snapshot's texts: its numbers, its entry in the log, and punctuation.
     private const int SnapshotOverheadBytes = 400;
 
@@ -21,8 +24,10 @@ internal static class UpkeepRules
     public static readonly TimeSpan PartitionIdleTime = TimeSpan.FromHours(1);
 
     /// <summary>How many snapshots, from the current one back, were current within the retention time.</summary>
-    public static int CountRetained(IReadOnlyList<Snapshot> ancestry, long retentionMs, long nowMs) =>
-        Math.Min(ancestry.Count, ancestry.TakeWhile(one => nowMs - one.TimestampMs < retentionMs).Count() + 1);
+    public static int CountRetained(IReadOnlyList<Snapshot> ancestry, long? retentionMs, long nowMs) =>
+        retentionMs is null
+            ? Math.Min(DefaultSnapshotsMax, CountRetained(ancestry, TimeSpan.MillisecondsPerHour, nowMs))
+            : Math.Min(ancestry.Count, ancestry.TakeWhile(one => nowMs - one.TimestampMs < retentionMs).Count() + 1);
 
     /// <summary>How many snapshots, from the current one back, a table's metadata has room for.</summary>
     public static int CountFitting(IReadOnlyList<Snapshot> ancestry)

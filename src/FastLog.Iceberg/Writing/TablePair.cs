@@ -29,7 +29,15 @@ internal sealed class TablePair
 
     public TableMetadata Main { get; private set; }
 
-    public TableMetadata Rejected { get; private set; }
+    /// <summary>Written by spec 0 while that exists, since release 0.7.0 can deliver no other outbox.</summary>
+    public TableMetadata Rejected
+    {
+        get;
+        private set => field = value with
+        {
+            Partitioning = value.Partitionings.FirstOrDefault(spec => spec.SpecId == 0, value.Partitioning),
+        };
+    }
 
     public TableProgress Progress { get; private set; }
 
@@ -101,8 +109,9 @@ internal sealed class TablePair
             if (advance.Reached.Count == 0 || !IsUsable(rows, Main) || !IsUsable(rejected, Rejected)
                 || advance.ApplyTo(Progress, _context.NowMs) is not { } next)
             {
+                // A REST catalog's table has only its current snapshot, which may be another writer's by now.
                 return _lastAttempt is { } last && last.Advance == advance
-                    && Main.FindSnapshot(last.SnapshotId) is not null;
+                    && Main.Snapshots.Any(one => one.Id == last.SnapshotId || one.ParentId == last.SnapshotId);
             }
 
             Invariant.Check(

@@ -1,5 +1,6 @@
 using FastLog.Client;
 using FastLog.Configs;
+using FastLog.Iceberg.Format;
 using FastLog.Iceberg.State;
 using FastLog.Iceberg.Status;
 using FastLog.Iceberg.Upkeep;
@@ -51,7 +52,7 @@ internal sealed class TableWriter : IAsyncDisposable
         Location = Condition.Location,
         Progress = Condition.Progress,
         Error = Condition.Error,
-        Partitioning = Condition.Partitioning?.Grain,
+        Partitioning = Condition.Partitioning is { Grain: TimeGrain.Day or TimeGrain.Hour } spec ? spec.Grain : null,
         Warnings = [.. Condition.Warnings],
     };
 

@@ -3,6 +3,7 @@ using FastLog.Client;
 using FastLog.Hosting.Tables;
 using FastLog.Iceberg.Catalogs;
 using FastLog.Iceberg.State;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FastLog.Hosting.Tests.Tables;
@@ -30,7 +31,7 @@ public sealed class CatalogTokensTests : IAsyncLifetime, IDisposable
     public async ValueTask InitializeAsync()
     {
         _node = await NodeHost.StartAsync($"{_scratch.Path}/data", ["iceberg.writer.enable=false"]);
-        _ledger = new TableLedger(Client);
+        _ledger = new TableLedger(new LedgerTopic(new AdminClient(Client), Client), _clock);
         await _ledger.CreateTopicAsync(Wait.Timeout());
         _lake = Lake.Open(new() { WarehouseUrl = $"file://{_scratch.Path}/lake" }, _ledger, _clock);
     }
@@ -112,6 +113,8 @@ public sealed class CatalogTokensTests : IAsyncLifetime, IDisposable
         await Assert.ThrowsAsync<CatalogRefusal>(OpenOldAsync);
         Assert.Single(await _lake.Own!.ReadTokenKeysAsync(TokenKeyUse.Signing, Wait.Timeout()));
 
+        // The broker restarts.
+        upgrade = new TokenUpgrade(_ledger, () => null, _clock, NullLogger.Instance);
         await StepAfterAsync(TokenUpgrade.KeysKeptFor);
         await using var admin = new AdminClient(Client);
         await Wait.UntilAsync(async () =>
@@ -127,6 +130,30 @@ public sealed class CatalogTokensTests : IAsyncLifetime, IDisposable
         // By this clock the token has not expired.
         Task<(string, string)> OpenOldAsync() =>
             new EncryptedTokens(FindCatalogAsync, new ManualClock()).OpenAsync(OldToken, Wait.Timeout());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_encrypted_token_is_renewed_as_such_until_the_signing_key_is_in_the_ledger(bool canRead)
+    {
+        var (isFailing, callsCount) = (true, 0);
+        var logins = new CatalogLogins(null, FindOrFailAsync, () => null, _clock, NullLogger.Instance);
+        var elsewhere = new EncryptedTokens(FindCatalogAsync, _clock);
+        var http = new DefaultHttpContext();
+        http.Request.Headers.Authorization = $"Bearer {await elsewhere.IssueAsync("bob", "b", Wait.Timeout())}";
+
+        var again = await logins.GrantAsync(null, "", http);
+
+        Assert.Equal(("bob", "b"), await elsewhere.OpenAsync(again, Wait.Timeout()));
+        isFailing = false;
+        var signed = await logins.GrantAsync(null, "", http);
+        Assert.Equal("bob", (await new CatalogTokens(FindCatalogAsync, _clock).OpenAsync(signed, Wait.Timeout())).Name);
+
+        // The first call opens the token, the second reads the signing keys, and the third stores one.
+        Task<OwnCatalog?> FindOrFailAsync() => isFailing && ++callsCount > (canRead ? 2 : 1)
+            ? throw CatalogRefusal.Unavailable("The catalog is not open.")
+            : FindCatalogAsync();
     }
 
     private Task<OwnCatalog?> FindCatalogAsync() => Task.FromResult(_lake.Own);

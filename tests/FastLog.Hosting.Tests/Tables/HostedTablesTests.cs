@@ -137,6 +137,28 @@ public sealed class HostedTablesTests : IDisposable
         Assert.Equal("invalid_client", await RenewAsync(bob));
     }
 
+    [Theory]
+    [InlineData("SCRAM-SHA-512", "f")]
+    [InlineData("SCRAM-SHA-256", "e")]
+    [InlineData("SCRAM-SHA-256", null)]
+    public async Task A_token_ends_with_a_stronger_password_the_same_one_set_again_or_its_user(
+        string mechanism, string? password)
+    {
+        await using var node = await StartAsync(Secured);
+        await using var admin = new AdminClient(AdminOf(node));
+        using var eve = HttpOf(node.HttpEndPoints[0].Port);
+        await admin.SetPasswordAsync("eve", "e", ["SCRAM-SHA-256"]);
+        await Wait.UntilAsync(async () => await LogInAsync(eve, $"{Credentials}eve&client_secret=e") is null);
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(eve, "GET", TableList));
+
+        await (password is null
+            ? admin.DeletePasswordAsync("eve", [mechanism])
+            : admin.SetPasswordAsync("eve", password, [mechanism]));
+
+        await Wait.UntilAsync(async () => await StatusAsync(eve, "GET", TableList) == HttpStatusCode.Unauthorized);
+        Assert.Equal("invalid_client", await RenewAsync(eve));
+    }
+
     [Fact]
     public async Task An_engine_keeps_encrypted_tokens_until_no_broker_needs_them()
     {

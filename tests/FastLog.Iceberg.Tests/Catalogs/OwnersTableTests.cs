@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Text.Json.Nodes;
 using FastLog.Configs;
 using FastLog.Iceberg.Catalogs;
@@ -189,10 +190,53 @@ public sealed class OwnersTableTests : IDisposable
     }
 
     [Fact]
-    public async Task Rejected_records_keep_their_spec_on_the_way_to_their_table()
+    public async Task A_commit_without_an_answer_is_counted_although_another_writer_has_followed()
+    {
+        var rowsCount = 0L;
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, own) =>
+        {
+            if (instrument.Meter == _lake.Meter && instrument.Name == "fastlog.table.rows")
+            {
+                own.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<long>((_, count, _, _) => rowsCount += count);
+        listener.Start();
+        var appender = await OpenAsync();
+        _owner.LosesAnswers = true;
+        await Assert.ThrowsAsync<CommitUnknownException>(() => FeedAsync(appender));
+        _owner.LosesAnswers = false;
+        await FeedAsync(await OpenAsync());
+
+        await appender.CommitAsync(Token);
+
+        Assert.Equal((2L, 2L), (rowsCount, appender.Tables.Progress.Rows));
+    }
+
+    [Fact]
+    public async Task Rejected_records_are_written_by_the_first_spec_while_it_exists()
+    {
+        var appender = await OpenAsync(values: ValueMode.Schema);
+        _owner.Repartition(RejectedName, Time, "hour");
+
+        await FeedAsync(appender);
+        await FeedAsync(appender);
+
+        // That is how release 0.7.0 reads the files.
+        Assert.Single(JsonNode.Parse(appender.Tables.Main.Properties[Outbox.Key])!.Items("files"));
+        var (rejected, reader) = (appender.Tables.Rejected, new SnapshotReader(_lake.Files));
+        var manifests = await reader.ReadManifestsAsync(rejected, rejected.CurrentSnapshot, Token);
+        Assert.Equal([0, 0], manifests.Select(manifest => manifest.SpecId));
+        Assert.All(await reader.ReadDataFilesAsync(rejected, Token), file => Assert.Equal(19_783, file.Partition));
+    }
+
+    [Fact]
+    public async Task Rejected_records_keep_a_later_spec_on_the_way_to_their_table()
     {
         await OpenAsync(values: ValueMode.Schema);
         _owner.Repartition(RejectedName, Time, "hour");
+        _owner.Tables[RejectedName]["partition-specs"]!.AsArray().RemoveAt(0);
         var dying = await OpenAsync(values: ValueMode.Schema);
         _owner.TakesCommit = name => name != RejectedName;
         await Assert.ThrowsAsync<CommitUnknownException>(() => FeedAsync(dying));
@@ -203,7 +247,7 @@ public sealed class OwnersTableTests : IDisposable
         Assert.Throws<InvalidDataException>(() => outbox.Items("files"));
 
         _owner.Repartition(RejectedName, Time, "month");
-        _owner.Tables[RejectedName]["partition-specs"]!.AsArray().RemoveAt(1);
+        _owner.Tables[RejectedName]["partition-specs"]!.AsArray().RemoveAt(0);
         var failure = await Assert.ThrowsAsync<InvalidDataException>(() => OpenAsync(values: ValueMode.Schema));
         Assert.Contains("by hour until", failure.Message);
 

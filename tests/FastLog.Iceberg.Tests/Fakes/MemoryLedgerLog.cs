@@ -16,6 +16,8 @@ internal sealed class MemoryLedgerLog : ILedgerLog
 
     public Func<Task>? BeforeRead { get; set; }
 
+    public Func<Task>? BeforeHasten { get; set; }
+
     public Task CreateAsync(CancellationToken cancellation) => Task.CompletedTask;
 
     public Task<(Guid LogId, long Offset)?> FindEndAsync(CancellationToken cancellation)
@@ -43,7 +45,11 @@ internal sealed class MemoryLedgerLog : ILedgerLog
         await (AfterAppend?.Invoke(record) ?? Task.CompletedTask);
     }
 
-    public Task HastenCompactionAsync(CancellationToken cancellation) => Task.FromResult(Compact());
+    public async Task HastenCompactionAsync(CancellationToken cancellation)
+    {
+        await (BeforeHasten?.Invoke() ?? Task.CompletedTask);
+        Compact();
+    }
 
     public void Add(LedgerRecord record)
     {

@@ -22,6 +22,9 @@ internal sealed class OwnersCatalog : HttpMessageHandler
     /// <summary>Is shown each commit's table. False refuses the commit with status 503.</summary>
     public Func<string, bool> TakesCommit { get; set; } = _ => true;
 
+    /// <summary>Whether commits are applied, but answered with status 503.</summary>
+    public bool LosesAnswers { get; set; }
+
     public RestCatalog Open(CatalogLimits? limits = null)
     {
         var config = new RestCatalogConfig(new Uri("https://catalog.invalid"));
@@ -166,6 +169,8 @@ internal sealed class OwnersCatalog : HttpMessageHandler
             }
         }
 
-        return (HttpStatusCode.OK, new() { ["metadata"] = table.DeepClone() });
+        return LosesAnswers
+            ? (HttpStatusCode.ServiceUnavailable, new JsonObject())
+            : (HttpStatusCode.OK, new JsonObject { ["metadata"] = table.DeepClone() });
     }
 }

@@ -145,14 +145,16 @@ public sealed class TableUpkeepTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData(null, 1, 0, 100)]
+    [InlineData(null, 1000, 0, 5)]
     [InlineData(HourMs, 1, 0, 150)]
     [InlineData(HourMs, 1000, 0, 5)]
     [InlineData(24 * HourMs, 1000, 0, 88)]
     [InlineData(long.MaxValue, 1000, 0, 150)]
-    [InlineData(0, 1, 0, 1)]
+    [InlineData(0L, 1, 0, 1)]
     [InlineData(HourMs, 1, 100_000, 49)]
     public async Task Snapshots_expire_by_age_and_by_size(
-        long retentionMs, int intervalSeconds, int extraBytes, int kept)
+        long? retentionMs, int intervalSeconds, int extraBytes, int kept)
     {
         var summary = new Dictionary<string, string> { ["fastlog.extra"] = new('x', extraBytes) };
         var table = await _numbers.AppendAsync();

@@ -159,6 +159,20 @@ public sealed class TableWorkerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_status_names_no_partitioning_that_the_last_release_cannot_read()
+    {
+        var owner = new OwnersCatalog();
+        await _lake.OpenAsync(source: await SourceAsync(), catalog: owner.Open());
+        owner.Repartition(TestLake.Name, TimePartitioning.SourceName, "month");
+        await ProduceAsync(1);
+
+        Start("a", owner.Open());
+
+        var running = await ReportAsync(report => report.Rows == 1);
+        Assert.Equal(Table.Partitioning, running.Definition.Partitioning);
+    }
+
+    [Fact]
     public async Task A_worker_warns_of_a_users_table_near_its_limit_and_removes_no_snapshot()
     {
         var owner = new OwnersCatalog();
