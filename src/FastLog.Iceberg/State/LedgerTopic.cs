@@ -13,6 +13,9 @@ internal sealed class LedgerTopic(AdminClient admin, ClientOptions? options) : I
     /// <summary>Compaction leaves younger records alone, and they replace no older one yet.</summary>
     public const int CompactionLagMs = 10 * 60_000;
 
+    /// <summary>Holds once compaction has been hastened.</summary>
+    public const int CompactionLagMsMax = 60 * 60_000;
+
     public const int TombstoneRetentionMs = 60 * 60_000;
 
     private const string Name = TableLedger.Topic;
@@ -110,6 +113,24 @@ internal sealed class LedgerTopic(AdminClient admin, ClientOptions? options) : I
                 var pause = TimeSpan.FromMilliseconds(CreationPauseMs);
                 await Task.Delay(pause, producer.Options.TimeProvider, cancellation).ConfigureAwait(false);
             }
+        }
+    }
+
+    public async Task HastenCompactionAsync(CancellationToken cancellation)
+    {
+        const string LagKey = "max.compaction.lag.ms";
+
+        // Only an append closes the newest segment, without which compaction does not see its tombstones.
+        await AppendAsync(LedgerRecord.Tombstone("roll"), cancellation).ConfigureAwait(false);
+        try
+        {
+            ConfigChange[] changes = [new(LagKey, ConfigChangeKind.Set, $"{CompactionLagMsMax}")];
+            await admin.IncrementalAlterConfigsAsync(ConfigResourceType.Topic, Name, changes, false, cancellation)
+                .ConfigureAwait(false);
+        }
+        catch (KafkaException e)
+        {
+            throw new KafkaException(e.ErrorCode, $"setting {LagKey} on {Name} failed: {e.Message}", e);
         }
     }
 

@@ -29,8 +29,9 @@ internal sealed class TableAppender
     {
         (_context, Tables, Memory) = (context, tables, new MemoryShare(context.Memory, context.Definition.Name));
         (_rows, _rejected) = (NewRows(), NewRejected());
+        var main = tables.Main.WithoutSnapshots();
         _binder = new RecordBinder(
-            context.Definition, tables.Main, context.Lake.Limits.IsLowerCase, context.Registry, context.Time);
+            context.Definition, main, context.Lake.Limits.IsLowerCase, context.Registry, context.Time);
         Advance = new Advance(tables.Progress);
         UpdateShare();
     }
@@ -158,7 +159,7 @@ internal sealed class TableAppender
         if (!_rows.Fit(Tables.Main))
         {
             _rows = NewRows();
-            _binder.Follow(Tables.Main);
+            _binder.Follow(Tables.Main.WithoutSnapshots());
         }
 
         if (!_rejected.Fit(Tables.Rejected))
@@ -169,9 +170,10 @@ internal sealed class TableAppender
         UpdateShare();
     }
 
-    private PendingRows NewRows() =>
-        new(Tables.Main, _context.RowKind, Tables.Progress.TopicId, Memory, _context.Lake.Files, _context.Time);
+    private PendingRows NewRows() => NewPending(Tables.Main, _context.RowKind);
 
-    private PendingRows NewRejected() =>
-        new(Tables.Rejected, RowKind.Rejected, Tables.Progress.TopicId, Memory, _context.Lake.Files, _context.Time);
+    private PendingRows NewRejected() => NewPending(Tables.Rejected, RowKind.Rejected);
+
+    private PendingRows NewPending(TableMetadata table, RowKind kind) =>
+        new(table.WithoutSnapshots(), kind, Tables.Progress.TopicId, Memory, _context.Lake.Files, _context.Time);
 }

@@ -29,7 +29,15 @@ internal sealed class TablePair
 
     public TableMetadata Main { get; private set; }
 
-    public TableMetadata Rejected { get; private set; }
+    /// <summary>Written by spec 0 while that exists, since release 0.7.0 can deliver no other outbox.</summary>
+    public TableMetadata Rejected
+    {
+        get;
+        private set => field = value with
+        {
+            Partitioning = value.Partitionings.FirstOrDefault(spec => spec.SpecId == 0, value.Partitioning),
+        };
+    }
 
     public TableProgress Progress { get; private set; }
 
@@ -92,11 +100,18 @@ internal sealed class TablePair
                 Rejected = await LoadAsync(Definition.RejectedName, cancellationToken);
             }
 
+            if (advance.Reached.Count > 0)
+            {
+                _context.Lake.Limits.RequireRoom(Definition.Name, Main.SizeBytes);
+                _context.Lake.Limits.RequireRoom(Definition.RejectedName, Rejected.SizeBytes);
+            }
+
             if (advance.Reached.Count == 0 || !IsUsable(rows, Main) || !IsUsable(rejected, Rejected)
                 || advance.ApplyTo(Progress, _context.NowMs) is not { } next)
             {
+                // A REST catalog's table has only its current snapshot, which may be another writer's by now.
                 return _lastAttempt is { } last && last.Advance == advance
-                    && Main.FindSnapshot(last.SnapshotId) is not null;
+                    && Main.Snapshots.Any(one => one.Id == last.SnapshotId || one.ParentId == last.SnapshotId);
             }
 
             Invariant.Check(
@@ -173,7 +188,8 @@ internal sealed class TablePair
         Dictionary<string, string> properties = new(summary);
         if (rejected.Count > 0)
         {
-            properties[Outbox.Key] = new Outbox(Main.Uuid, Rejected.Uuid, number, rejected).ToJson();
+            var outbox = new Outbox(Main.Uuid, Rejected.Uuid, number, rejected);
+            properties[Outbox.Key] = outbox.ToJson(Rejected.Partitioning.SpecId);
         }
         else if (Main.Properties.ContainsKey(Outbox.Key))
         {
@@ -194,7 +210,8 @@ internal sealed class TablePair
         if (outbox.IsPendingFor(Rejected))
         {
             var delivered = outbox.DeliveredProperty;
-            var change = await _snapshots.AppendAsync(Rejected, outbox.Files, delivered, cancellationToken);
+            var receiver = Rejected with { Partitioning = outbox.PartitioningIn(Rejected) };
+            var change = await _snapshots.AppendAsync(receiver, outbox.Files, delivered, cancellationToken);
             Rejected =
                 await Catalog.CommitAsync(Definition.RejectedName, change.WithProperties(delivered), cancellationToken);
         }

@@ -43,7 +43,8 @@ internal sealed class TopicFeed(
 
     private bool HasRecords => appender.Advance.Reached.Count > 0;
 
-    private TimeSpan Interval => _hasCommittedRecords ? _interval : Min(_interval, FirstCommitAfter);
+    private TimeSpan Interval =>
+        _hasCommittedRecords ? TimeSpan.FromMilliseconds(condition.CommitIntervalMs) : Min(_interval, FirstCommitAfter);
 
     private TimeSpan UntilCommit => Interval - context.Time.GetElapsedTime(_committedAt);
 

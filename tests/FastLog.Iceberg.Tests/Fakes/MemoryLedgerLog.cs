@@ -16,6 +16,8 @@ internal sealed class MemoryLedgerLog : ILedgerLog
 
     public Func<Task>? BeforeRead { get; set; }
 
+    public Func<Task>? BeforeHasten { get; set; }
+
     public Task CreateAsync(CancellationToken cancellation) => Task.CompletedTask;
 
     public Task<(Guid LogId, long Offset)?> FindEndAsync(CancellationToken cancellation)
@@ -41,6 +43,12 @@ internal sealed class MemoryLedgerLog : ILedgerLog
         await (BeforeAppend?.Invoke(record) ?? Task.CompletedTask);
         Add(record);
         await (AfterAppend?.Invoke(record) ?? Task.CompletedTask);
+    }
+
+    public async Task HastenCompactionAsync(CancellationToken cancellation)
+    {
+        await (BeforeHasten?.Invoke() ?? Task.CompletedTask);
+        Compact();
     }
 
     public void Add(LedgerRecord record)
