@@ -50,8 +50,8 @@ internal sealed class TableAdmin(TableLedger ledger, TimeProvider time)
                 ? "an earlier release has stored a table of this name, which cannot take another topic, keys, values "
                     + $"or partitioning: for those, choose another --name, or run 'fastlog table drop {table.Name}'"
                 : null,
-            table is { Keys: ValueMode.Bytes, Values: ValueMode.Bytes }
-                ? null
+            .. table is { Keys: ValueMode.Bytes, Values: ValueMode.Bytes }
+                ? []
                 : await TryAsync(table, admin, registry, cancellation),
         ];
         return [.. warnings.OfType<string>()];
@@ -104,7 +104,7 @@ internal sealed class TableAdmin(TableLedger ledger, TimeProvider time)
     }
 
     /// <summary>Creating a table takes no right to read its topic, so a trial that fails refuses nothing.</summary>
-    private async Task<string?> TryAsync(
+    private async Task<List<string>> TryAsync(
         TableDefinition table, AdminClient admin, SchemaRegistryClient? registry, CancellationToken cancellation)
     {
         using var limit = new CancellationTokenSource(TrialTimeMax, time);
@@ -113,17 +113,15 @@ internal sealed class TableAdmin(TableLedger ledger, TimeProvider time)
         {
             var topic = await admin.DescribeTopicAsync(table.Topic, either.Token);
             var samples = await RecordSample.ReadAsync(admin, topic, either.Token);
-            return await TableTrial.FindWarningAsync(table, samples, registry, time, either.Token) is { } warning
-                ? $"{warning}. Rejected records go to table {table.RejectedName}, and are not tried again"
-                : null;
+            return await TableTrial.FindWarningsAsync(table, samples, registry, time, either.Token);
         }
         catch (Exception e) when (e is KafkaException or SchemaRegistryException or RecordFormatException)
         {
-            return $"the options were not tried on records: {e.Message}";
+            return [$"the options were not tried on records: {e.Message}"];
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            return $"the options were not tried on records: that took more than {TrialTimeMax.TotalSeconds} s";
+            return [$"the options were not tried on records: that took more than {TrialTimeMax.TotalSeconds} s"];
         }
     }
 

@@ -1,7 +1,10 @@
 using FastLog.Iceberg.Columns;
 using FastLog.Iceberg.Format;
+using FastLog.Iceberg.Inference;
 using FastLog.Iceberg.Rows;
 using FastLog.Iceberg.State;
+using FastLog.Iceberg.Values;
+using FastLog.Records;
 using FastLog.Schemas.Rest;
 
 namespace FastLog.Iceberg.Administration;
@@ -11,6 +14,10 @@ internal sealed class TableTrial
 {
     private readonly RowKind _kind;
     private readonly RecordBinder _binder;
+    private readonly List<string> _reasons = [];
+
+    // For each key and value that has reached columns, whether it could be split into fields.
+    private readonly List<(RecordPart Part, bool IsSplit)> _decoded = [];
     private TableMetadata _table;
 
     private TableTrial(TableDefinition definition, SchemaRegistryClient? registry, TimeProvider time)
@@ -20,33 +27,42 @@ internal sealed class TableTrial
         _binder = new RecordBinder(definition, _table, isLowerCase: false, registry, time);
     }
 
-    /// <summary>Null if all records fit. Without a registry, those that name a schema are taken to.</summary>
-    public static async Task<string?> FindWarningAsync(
+    /// <summary>
+    /// None if all records fit and fill useful columns. Without a registry, those that name a schema are taken to.
+    /// </summary>
+    public static async Task<List<string>> FindWarningsAsync(
         TableDefinition definition,
         IReadOnlyList<RecordSample> samples,
         SchemaRegistryClient? registry,
         TimeProvider time,
         CancellationToken cancellation)
     {
-        if (await TryAsync(definition) is not [var first, ..] reasons)
+        var trial = await TryAsync(definition, samples);
+        List<string?> warnings = [];
+        if (trial._reasons is [var first, ..] reasons)
         {
-            return null;
+            var asJson = await TryAsync(definition with { Values = ValueMode.Json, ValueSchema = null }, samples);
+            warnings.Add(
+                $"these options reject {reasons.Count} of {samples.Count} sampled record(s): {first.TrimEnd('.')}"
+                + (asJson._reasons is [] ? "; --values json would take them all" : "")
+                + $". Rejected records go to table {definition.RejectedName}, and are not tried again");
         }
 
-        var asJson = definition with { Values = ValueMode.Json, ValueSchema = null };
-        var advice = await TryAsync(asJson) is [] ? "; --values json would take them all" : "";
-        return $"these options reject {reasons.Count} of {samples.Count} sampled record(s): "
-            + first.TrimEnd('.') + advice;
+        // Any record brings the columns of a named schema, even one that it rejects.
+        var empty = new RecordSample(new RecordView { KeyIsNull = false, ValueIsNull = false });
+        trial = samples is [] ? await TryAsync(definition, [empty]) : trial;
+        warnings.Add(trial.WarnOfColumns(RecordPart.Value, "value", definition.Values));
+        warnings.Add(trial.WarnOfColumns(RecordPart.Key, "key", definition.Keys));
+        return [.. warnings.OfType<string>()];
 
-        async Task<List<string>> TryAsync(TableDefinition tried)
+        async Task<TableTrial> TryAsync(TableDefinition options, IReadOnlyList<RecordSample> records)
         {
-            var trial = new TableTrial(tried, registry, time);
-            List<string?> found = [];
-            foreach (var sample in samples)
+            var tried = new TableTrial(options, registry, time);
+            for (var index = 0; index < records.Count; index++)
             {
                 try
                 {
-                    found.Add(await trial.AddAsync(sample, cancellation));
+                    await tried.AddAsync(records[index], records.Skip(index), cancellation);
                 }
                 catch (InvalidDataException) when (registry is null)
                 {
@@ -54,20 +70,60 @@ internal sealed class TableTrial
                 }
             }
 
-            return [.. found.OfType<string>()];
+            return tried;
         }
     }
 
-    private async Task<string?> AddAsync(RecordSample sample, CancellationToken cancellation)
+    private async Task AddAsync(RecordSample sample, IEnumerable<RecordSample> ahead, CancellationToken cancellation)
     {
         RowBinding binding;
         while (!_binder.TryBind(sample.View, out binding))
         {
+            _ = ahead.All(later => _binder.LookAhead(later.View));
             await _binder.PrepareAsync(EvolveAsync, cancellation);
         }
 
-        return binding.Reason
+        foreach (var (part, bound) in new[] { (RecordPart.Value, binding.Value), (RecordPart.Key, binding.Key) })
+        {
+            if (bound is { Decoder: { } decoder, Reason: null })
+            {
+                _decoded.Add((part, decoder is not PlainJsonDecoder { IsSplit: false }));
+            }
+        }
+
+        var reason = binding.Reason
             ?? new Envelope(_table, _kind, topicId: "").Add(0, sample.View, binding, new RowBuffer(_table.Schema));
+        if (reason is not null)
+        {
+            _reasons.Add(reason);
+        }
+    }
+
+    private string? WarnOfColumns(RecordPart part, string word, ValueMode mode)
+    {
+        var decoded = _decoded.FindAll(one => one.Part == part);
+        var wholeCount = decoded.Count(one => !one.IsSplit);
+        if (2 * wholeCount > decoded.Count)
+        {
+            return $"{wholeCount} of {decoded.Count} sampled {word}(s) get no columns, because they are no JSON "
+                + $"objects: they stay text in {JsonColumn.Whole.Name}. Produce one object in each record, or name a "
+                + $"JSON Schema with --{word}-schema-file";
+        }
+
+        if (decoded is [] || part.ColumnsIn(_table.Schema).Fields.Any(IsUseful))
+        {
+            return null;
+        }
+
+        return mode == ValueMode.Json
+            ? $"the sampled {word}s give no columns, because their properties are empty or have names that are data: "
+                + $"they stay JSON text in {JsonColumn.Other.Name}"
+            : $"the schema of the {word}s gives only columns of JSON text, as when it is a oneOf or has no "
+                + $"properties: for {word}s without a schema id, --{word}s json infers columns";
+
+        bool IsUseful(Field column) => !column.IsLike(JsonColumn.Other) && !column.IsLike(JsonColumn.Whole)
+            && (mode == ValueMode.Json || !column.Name.EndsWith(JsonColumn.Whole.Name, StringComparison.Ordinal))
+            && !column.Name.StartsWith(Planner.OwnPrefix, StringComparison.Ordinal);
     }
 
     private Task<string?> EvolveAsync(Func<TableMetadata, Evolution> decide)

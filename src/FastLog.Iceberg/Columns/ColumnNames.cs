@@ -12,6 +12,10 @@ internal sealed class ColumnNames(StructType before, ColumnRules rules)
 {
     private readonly HashSet<(int Id, string Name)> _kept = [.. before.Descendants.Select(one => (one.Id, one.Name))];
 
+    /// <summary>The name of a column that takes a field's values of another type, such as price_double.</summary>
+    public static string OfSecond(string name, IcebergType type) =>
+        $"{name}_{string.Concat(type.ToString().TakeWhile(char.IsAsciiLetter))}";
+
     public StructType Separate(StructType columns) => SeparateFields(columns, [], isOutermost: true);
 
     // Ignoring case compares capitals, and Java compares small letters. The two differ, as for the Kelvin sign.

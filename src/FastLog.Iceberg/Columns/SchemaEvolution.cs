@@ -81,11 +81,8 @@ internal sealed class SchemaEvolution
         type.Children.SelectMany(
             field => Flatten(field.Type, $"{prefix}{field.Name}.").Prepend((prefix + field.Name, field)));
 
-    private static Field VariantOf(Field original, Field wanted)
-    {
-        var kind = string.Concat(wanted.Type.ToString().TakeWhile(char.IsAsciiLetter));
-        return wanted with { Name = $"{wanted.Name}_{kind}", Doc = ColumnAliases.OfVariant(original) };
-    }
+    private static Field VariantOf(Field original, Field wanted) =>
+        wanted with { Name = ColumnNames.OfSecond(wanted.Name, wanted.Type), Doc = ColumnAliases.OfVariant(original) };
 
     /// <summary>A name that another column keeps shows that the schema is the older one, so it renames nothing.
     /// </summary>

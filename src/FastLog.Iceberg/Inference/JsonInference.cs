@@ -1,143 +1,178 @@
-using System.Buffers;
-using System.Text;
-using System.Text.Json;
 using FastLog.Iceberg.Columns;
 using FastLog.Iceberg.Format;
 using FastLog.Iceberg.Values;
 
 namespace FastLog.Iceberg.Inference;
 
-/// <summary>Chooses columns for the properties of plain JSON that have none. It changes no stored column.</summary>
-/// <param name="columns">Those that the key or value has in the table.</param>
-/// <param name="room">How many may be added: see <see cref="RoomIn"/>.</param>
-internal sealed class JsonInference(StructType columns, int room)
+/// <summary>
+/// Chooses columns for the sampled values of plain JSON that no column holds. It changes no stored column. Where room
+/// is short, fields near the top come first, and among those the ones with the most values.
+/// </summary>
+internal sealed class JsonInference
 {
-    public const int NameBytesMax = 128;
-
-    /// <summary>An object whose names are data must not use up the columns of the whole table.</summary>
-    public const int NestedPropertiesMax = 300;
-
-    /// <summary>A table's metadata keeps every schema that it ever had, and each commit stores it again.</summary>
-    public const int HistoryColumnsMax = 30_000;
-
-    private const int HexIdLengthMin = 16;
-
     private static readonly StructType NewObject = new([JsonColumn.Other]);
-    private static readonly SearchValues<byte> NumberBytes = SearchValues.Create("0123456789-+.:/ "u8);
-    private static readonly SearchValues<byte> HexIdBytes = SearchValues.Create("0123456789abcdefABCDEF-"u8);
 
-    private readonly JsonColumn _root = JsonColumn.RootOf(columns);
-    private readonly JsonTokens _tokens = new();
-    private int _room = room;
+    private readonly JsonSample _sample;
 
-    /// <summary>The given columns, and new ones with the id 0.</summary>
-    public StructType Columns => (StructType)_root.ToField().Type;
+    // The structs that are still to be extended, each with what the records have in it.
+    private readonly List<(JsonColumn Column, JsonShape Shape)> _structs = [];
+    private ColumnRoom _room;
 
-    public static int RoomIn(TableMetadata table) =>
-        table.Schemas.Sum(schema => schema.AllFields.Count()) < HistoryColumnsMax
-            ? Planner.ColumnsMax - table.Schema.AllFields.Count()
-            : 0;
+    private JsonInference(JsonSample sample, ColumnRoom room) => (_sample, _room) = (sample, room);
 
-    /// <summary>The type for a property without a column, whose value is at a token. Null if it gets none.</summary>
-    public static IcebergType? TypeFor(JsonColumn parent, ReadOnlySpan<byte> name, JsonTokens tokens, int at) =>
-        (parent.Depth == 0 || parent.Children.Count < NestedPropertiesMax) && !IsData(name)
-            ? TypeOf(tokens, at, parent.Depth + 1)
-            : null;
-
-    public void Learn(ReadOnlySpan<byte> json)
+    /// <summary>The columns that a key or value has in the table, and new ones with the id 0.</summary>
+    public static StructType Extend(StructType columns, ColumnRoom room, JsonSample sample)
     {
-        try
+        var (root, inference) = (JsonColumn.RootOf(columns), new JsonInference(sample, room));
+        inference.Enter(root, sample.Root);
+        for (var depth = 0; inference._structs.Count > 0; depth++)
         {
-            _tokens.Read(json);
-        }
-        catch (InvalidDataException)
-        {
-            // The record is rejected when its turn comes.
-            return;
+            inference.ExtendLevel(depth);
         }
 
-        LearnValue(json, 0, _root);
+        return (StructType)root.ToField().Type;
     }
 
-    /// <summary>Numbers, dates, UUIDs and hashes are the keys of a map, of which there is no end.</summary>
-    private static bool IsData(ReadOnlySpan<byte> name) =>
-        name.Length > NameBytesMax || !name.ContainsAnyExcept(NumberBytes)
-        || (name.Length >= HexIdLengthMin && !name.ContainsAnyExcept(HexIdBytes));
-
-    private static IcebergType? TypeOf(JsonTokens tokens, int at, int depth) => tokens[at].Type switch
-    {
-        JsonTokenType.True or JsonTokenType.False => PrimitiveType.Boolean,
-        JsonTokenType.Number => PrimitiveType.Long,
-        JsonTokenType.String => PrimitiveType.String,
-        _ when depth >= Planner.NestingMax => null,
-        JsonTokenType.StartObject => NewObject,
-        JsonTokenType.StartArray => ListOf(tokens, at, depth),
-        _ => null,
-    };
-
-    private static ListType? ListOf(JsonTokens tokens, int at, int depth)
-    {
-        for (var item = at + 1; item < tokens[at].Next; item = tokens[item].Next)
+    /// <summary>False for a value that is empty, or that no column could hold, as an array of mixed kinds.</summary>
+    public static bool ShowsType(ReadOnlySpan<byte> json, JsonTokens tokens, int at, int depth) =>
+        tokens.KindOf(json, at) switch
         {
-            if (TypeOf(tokens, item, depth + 1) is { } type)
+            JsonKinds.Null or JsonKinds.Unfit => false,
+            JsonKinds.Object => depth < Planner.NestingMax && ObjectShowsType(json, tokens, at, depth),
+            JsonKinds.Array => depth < Planner.NestingMax && ArrayShowsType(json, tokens, at, depth),
+            _ => true,
+        };
+
+    /// <summary>Producers choose the names, so only what every engine takes gets into a schema.</summary>
+    public static string PlainName(string name) => string.Concat(name.Select(c => char.IsLetterOrDigit(c) ? c : '_'));
+
+    private static bool ObjectShowsType(ReadOnlySpan<byte> json, JsonTokens tokens, int at, int depth)
+    {
+        for (var name = at + 1; name < tokens[at].Next; name = tokens[name + 1].Next)
+        {
+            if (ShowsType(json, tokens, name + 1, depth + 1))
             {
-                return new ListType(new Field(0, "element", type, false));
+                return true;
             }
         }
 
-        return null;
+        return false;
     }
 
-    /// <summary>Producers choose the names, so only what every engine takes gets into a schema.</summary>
-    private static Field ColumnFor(string name, IcebergType type, int depth)
+    private static bool ArrayShowsType(ReadOnlySpan<byte> json, JsonTokens tokens, int at, int depth)
     {
-        var plain = string.Concat(name.Select(c => char.IsLetterOrDigit(c) ? c : '_'));
-        var isOwn = plain.Equals(JsonColumn.Other.Name, StringComparison.OrdinalIgnoreCase);
-        return ColumnAliases.Respell(
-            new Field(0, name, type, false), isOwn ? $"value_{plain}" : Planner.ColumnName(plain, depth));
-    }
-
-    private void LearnValue(ReadOnlySpan<byte> json, int at, JsonColumn column)
-    {
-        switch (column.Step, _tokens[at].Type)
+        var (kinds, isShown) = (JsonKinds.None, false);
+        for (var item = at + 1; item < tokens[at].Next; item = tokens[item].Next)
         {
-            case (JsonStep.Integer, JsonTokenType.Number)
-                when column.Column.Id == 0 && _tokens.JsonOf(json, at).ContainsAny(".eE"u8):
-                column.Column = column.Column with { Type = PrimitiveType.Double };
-                break;
-            case (JsonStep.Array, JsonTokenType.StartArray):
-                for (var item = at + 1; item < _tokens[at].Next; item = _tokens[item].Next)
+            kinds |= tokens.KindOf(json, item) & ~JsonKinds.Null;
+            isShown = isShown || ShowsType(json, tokens, item, depth + 1);
+        }
+
+        return isShown && (kinds is JsonKinds.Boolean or JsonKinds.String or JsonKinds.Object or JsonKinds.Array
+            || AreAll(JsonKinds.Longs) || AreAll(JsonKinds.Doubles) || AreAll(JsonKinds.Decimals));
+
+        bool AreAll(JsonKinds taken) => (kinds & ~taken) == JsonKinds.None;
+    }
+
+    private static Field ColumnFor(string name, IcebergType type, JsonColumn parent)
+    {
+        var plain = PlainName(name);
+        var spelled = parent.Find(name) is { } first ? ColumnNames.OfSecond(first.Column.Name, type)
+            : plain.Equals(JsonColumn.Other.Name, StringComparison.OrdinalIgnoreCase) ? $"value_{plain}"
+            : plain;
+        return ColumnAliases.Respell(new Field(0, name, type, false), Planner.ColumnName(spelled, parent.Depth));
+    }
+
+    /// <summary>The types that the values need beside these columns, each with about how many values need it.</summary>
+    private static IEnumerable<Need> NeedsOf(JsonShape shape, List<JsonColumn> columns, bool isField)
+    {
+        var open = columns.Aggregate(shape.Kinds, (kinds, column) => kinds & ~column.Takes);
+        Need[] plain =
+        [
+            new(PrimitiveType.String, shape.CountOf(open & JsonKinds.String)),
+            new(PrimitiveType.Boolean, shape.CountOf(open & JsonKinds.Boolean)),
+        ];
+        var lists = shape.Element is not { } element ? [] : NeedsInside(
+            element,
+            columns.Where(column => column.Takes == JsonKinds.Array),
+            shape.CountOf(JsonKinds.Array),
+            type => new ListType(new Field(0, "element", type, false)));
+        return plain.Concat(NeedsOfNumbers(shape, open)).Concat(NeedsOfObjects(shape, columns, isField)).Concat(lists)
+            .Where(need => need.Count > 0);
+    }
+
+    /// <summary>Small whole numbers join the fractions, or the ids that no double holds if those are more.</summary>
+    private static Need[] NeedsOfNumbers(JsonShape shape, JsonKinds open)
+    {
+        var whole = open.HasFlag(JsonKinds.Huge) ? JsonColumn.Decimal : PrimitiveType.Long;
+        var small = shape.CountOf(open & JsonKinds.Small);
+        var ids = shape.CountOf(open & (JsonKinds.Large | JsonKinds.Huge));
+        var fractions = shape.CountOf(open & (JsonKinds.Fraction | JsonKinds.WholeFraction));
+        return fractions > ids
+            ? [new(PrimitiveType.Double, fractions + small), new(whole, ids)]
+            : [new(whole, ids + small), new(PrimitiveType.Double, fractions)];
+    }
+
+    private static IEnumerable<Need> NeedsOfObjects(JsonShape shape, List<JsonColumn> columns, bool isField)
+    {
+        var count = shape.CountOf(JsonKinds.Object);
+        var maps = columns.FindAll(column => column is { IsMap: true, Takes: JsonKinds.Object });
+        var stored = columns.Find(column => column.IsStruct);
+
+        // A struct takes any object, so only a first column yields to a map, and only in place of growing.
+        var mayBeMap = stored is null || (isField && stored == columns[0]
+            && shape.Properties.Keys.Any(name => name != JsonSample.Unnamed && stored.Find(name) is null));
+        var isMap = maps.Count > 0 ? shape.HasValuesOfOneKind : mayBeMap && DataNames.AreIn(shape, stored);
+        return count == 0 ? []
+            : isMap ? NeedsInside(shape.MergeProperties(), maps, count, JsonColumn.MapOf)
+            : stored is null ? [new(NewObject, count)]
+            : [];
+    }
+
+    private static IEnumerable<Need> NeedsInside(
+        JsonShape inner, IEnumerable<JsonColumn> columns, long count, Func<IcebergType, IcebergType> wrap) =>
+        NeedsOf(inner, [.. columns.Select(column => column.Children[0])], isField: false)
+            .Select(need => new Need(wrap(need.Type), count * need.Count / inner.ValuesCount));
+
+    private void ExtendLevel(int depth)
+    {
+        var fields = _structs.Where(one => one.Column.Depth == depth)
+            .SelectMany(one => one.Shape.Properties, (one, field) => (Parent: one.Column, field.Key, field.Value))
+            .Where(field => field.Key != JsonSample.Unnamed).Index().ToList();
+        _structs.RemoveAll(one => one.Column.Depth == depth);
+        foreach (var (rank, (parent, name, shape)) in fields.OrderByDescending(field => field.Item.Value.ValuesCount))
+        {
+            var needs = _sample.HasWatched(shape)
+                ? NeedsOf(shape, parent.Find(name)?.WithSeconds() ?? [], isField: true)
+                : [];
+            foreach (var (type, _) in needs.OrderByDescending(need => need.Count).ToList())
+            {
+                if (_room.Allows(parent, parent.Find(name)))
                 {
-                    LearnValue(json, item, column.Children[0]);
+                    parent.Add(ColumnFor(name, type, parent), ~rank);
+                    _room = _room.After(type);
                 }
+            }
 
-                break;
-            case (JsonStep.Object, JsonTokenType.StartObject):
-                for (var name = at + 1; name < _tokens[at].Next; name = _tokens[name + 1].Next)
-                {
-                    if (_tokens.TryGetText(json, name, out var text) && FindOrAdd(column, text, name + 1) is { } child)
-                    {
-                        LearnValue(json, name + 1, child);
-                    }
-                }
-
-                break;
+            parent.Find(name)?.WithSeconds().ForEach(column => Enter(column, shape));
         }
     }
 
-    private JsonColumn? FindOrAdd(JsonColumn parent, ReadOnlySpan<byte> name, int at)
+    private void Enter(JsonColumn column, JsonShape shape)
     {
-        if (parent.Find(name, likely: 0) is >= 0 and var position)
+        if (column.IsStruct)
         {
-            return parent.Children[position];
+            _structs.Add((column, shape));
         }
-
-        if (_room <= 0 || TypeFor(parent, name, _tokens, at) is not { } type)
+        else if (column.Takes == JsonKinds.Object)
         {
-            return null;
+            Enter(column.Children[0], shape.MergeProperties());
         }
-
-        _room -= 1 + type.Descendants.Count();
-        return parent.Add(ColumnFor(Encoding.UTF8.GetString(name), type, parent.Depth));
+        else if (column.Takes == JsonKinds.Array && shape.Element is { } element)
+        {
+            Enter(column.Children[0], element);
+        }
     }
+
+    private readonly record struct Need(IcebergType Type, double Count);
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
@@ -12,6 +13,10 @@ namespace FastLog.Iceberg.Inference;
 /// </summary>
 internal sealed class JsonTokens
 {
+    /// <summary>Iceberg's longest decimal.</summary>
+    public const int HugeDigitsMax = 38;
+
+    private const long SmallMax = 1L << 53;
     private const int KeptTokensMax = 2048;
     private const int KeptBytesMax = 64 << 10;
 
@@ -23,18 +28,19 @@ internal sealed class JsonTokens
     /// <exception cref="InvalidDataException">It is not JSON, or too large.</exception>
     public void Read(ReadOnlySpan<byte> json)
     {
+        var first = json.StartsWith(Encoding.UTF8.Preamble) ? Encoding.UTF8.Preamble.Length : 0;
         if (!Utf8.IsValid(json))
         {
-            throw new InvalidDataException("the value is not JSON in UTF-8");
+            throw JsonFaults.Of(json);
         }
 
         try
         {
-            ReadFrom(json, json.StartsWith(Encoding.UTF8.Preamble) ? Encoding.UTF8.Preamble.Length : 0);
+            ReadFrom(json, first);
         }
-        catch (JsonException e)
+        catch (JsonException)
         {
-            throw JsonValueDecoder.NotJson(e);
+            throw JsonFaults.Of(json[first..]);
         }
     }
 
@@ -53,6 +59,65 @@ internal sealed class JsonTokens
         var quoted = JsonOf(json, at);
         text = quoted[1..^1];
         return !_tokens[at].IsEscaped || TryUnescape(quoted, out text);
+    }
+
+    /// <summary>Whether the value is an object or array with nothing in it.</summary>
+    public bool IsEmpty(int at) =>
+        _tokens[at].Type is JsonTokenType.StartObject or JsonTokenType.StartArray && _tokens[at].Next == at + 1;
+
+    /// <summary>Leaves a number's bits in its note. It may overwrite what <see cref="TryGetText"/> gave.</summary>
+    public JsonKinds KindOf(ReadOnlySpan<byte> json, int at)
+    {
+        ref var token = ref _tokens[at];
+        return token.Kind != JsonKinds.None ? token.Kind : token.Kind = token.Type switch
+        {
+            JsonTokenType.True or JsonTokenType.False => JsonKinds.Boolean,
+            JsonTokenType.Number => KindOfNumber(JsonOf(json, at), out token.Note),
+
+            // Only an escape by number can be invalid.
+            JsonTokenType.String =>
+                !token.IsEscaped || JsonOf(json, at).IndexOf("\\u"u8) < 0 || TryGetText(json, at, out _)
+                    ? JsonKinds.String
+                    : JsonKinds.Unfit,
+            JsonTokenType.StartObject => JsonKinds.Object,
+            JsonTokenType.StartArray => JsonKinds.Array,
+            _ => JsonKinds.Null,
+        };
+    }
+
+    /// <summary>The kinds of a value and of all values inside it.</summary>
+    public JsonKinds KindsIn(ReadOnlySpan<byte> json, int at)
+    {
+        var kinds = JsonKinds.None;
+        for (var inner = at; inner < _tokens[at].Next; inner++)
+        {
+            kinds |= KindOf(json, inner);
+        }
+
+        return kinds & ~JsonKinds.Null;
+    }
+
+    private static JsonKinds KindOfNumber(ReadOnlySpan<byte> numeral, out long bits)
+    {
+        if (long.TryParse(numeral, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out bits))
+        {
+            return bits is >= -SmallMax and <= SmallMax ? JsonKinds.Small : JsonKinds.Large;
+        }
+
+        if (!numeral.ContainsAny(".eE"u8) && numeral.TrimStart((byte)'-').Length <= HugeDigitsMax)
+        {
+            return JsonKinds.Huge;
+        }
+
+        if (JsonNumbers.ToDouble(numeral) is not { } real)
+        {
+            return JsonKinds.Unfit;
+        }
+
+        bits = BitConverter.DoubleToInt64Bits(real);
+        return double.IsInteger(real) && JsonNumbers.ToLong(numeral) is not null
+            ? JsonKinds.WholeFraction
+            : JsonKinds.Fraction;
     }
 
     private bool TryUnescape(ReadOnlySpan<byte> quoted, out ReadOnlySpan<byte> text)
@@ -98,7 +163,7 @@ internal sealed class JsonTokens
             var quotes = type is JsonTokenType.String or JsonTokenType.PropertyName ? 2 : 0;
             lastByDepth[reader.CurrentDepth] = count;
             ref var token = ref _tokens[count++];
-            (token.Type, token.IsEscaped) = (type, reader.ValueIsEscaped);
+            (token.Type, token.IsEscaped, token.Kind) = (type, reader.ValueIsEscaped, JsonKinds.None);
             (token.Start, token.End, token.Next) = (start, start + reader.ValueSpan.Length + quotes, count);
         }
     }
@@ -117,6 +182,9 @@ internal sealed class JsonTokens
     {
         public JsonTokenType Type;
         public bool IsEscaped;
+
+        /// <summary>None until <see cref="KindOf"/> is asked.</summary>
+        public JsonKinds Kind;
         public int Start;
         public int End;
 

@@ -24,7 +24,7 @@ internal interface IPartBinder
     /// <summary>Unbinds a record that does not fit, if its schema may have changed before this fetch.</summary>
     bool TryUnbind(in RecordView record, long fetch);
 
-    /// <summary>Shows a record that follows the unbound one. False if no more are of use.</summary>
+    /// <summary>Shows the unbound record, and then those after it. False if no more are of use.</summary>
     bool LookAhead(in RecordView record);
 
     /// <summary>Gets what the unbound record needs, if there is one. It may be repeated after a failure.</summary>

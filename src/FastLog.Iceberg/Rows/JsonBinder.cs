@@ -6,33 +6,27 @@ using FastLog.Records;
 namespace FastLog.Iceberg.Rows;
 
 /// <summary>
-/// Infers the columns of plain JSON. It learns from the records after one with a new property too, so that one change
+/// Infers the columns of plain JSON. It learns from the records after one that lacks a column too, so that one change
 /// of the table serves them all, and a price of 10 does not make a column that the next price of 10.5 misses.
 /// </summary>
 internal sealed class JsonBinder(RecordPart part, TableMetadata first, ColumnRules rules) : IPartBinder
 {
-    private const int SamplesMax = 1_000;
-    private const int SampleBytesMax = 1 << 20;
-
-    private readonly List<byte[]> _samples = [];
-    private PlainJsonDecoder _decoder = new(part.ColumnsIn(first.Schema));
-    private bool _mayGrow = JsonInference.RoomIn(first) > 0;
-    private long _sampleBytes;
-
-    private bool WantsSamples => _samples.Count is > 0 and < SamplesMax && _sampleBytes < SampleBytesMax;
+    private PlainJsonDecoder _decoder = new(part.ColumnsIn(first.Schema), ColumnRoom.In(first));
+    private (byte[] Json, JsonSample Sample)? _unbound;
+    private bool _isRefused;
 
     public void Follow(TableMetadata table) =>
-        (_decoder, _mayGrow) = (new PlainJsonDecoder(part.ColumnsIn(table.Schema)), JsonInference.RoomIn(table) > 0);
+        (_decoder, _isRefused) = (new PlainJsonDecoder(part.ColumnsIn(table.Schema), ColumnRoom.In(table)), false);
 
     public bool TryBind(in RecordView record, out Binding binding)
     {
         binding = part.IsNullIn(record) ? default : new Binding(_decoder, _decoder.Examine(part.BytesOf(record)));
-        if (binding.Decoder is null || !_mayGrow || !_decoder.LacksColumns)
+        if (binding.Decoder is null || _isRefused || _decoder.Lacks.Count == 0)
         {
             return true;
         }
 
-        Keep(record);
+        _unbound = (part.BytesOf(record).ToArray(), new JsonSample());
         return false;
     }
 
@@ -40,40 +34,41 @@ internal sealed class JsonBinder(RecordPart part, TableMetadata first, ColumnRul
 
     public bool LookAhead(in RecordView record)
     {
-        if (WantsSamples && !part.IsNullIn(record))
+        if (_unbound is not (_, { IsFull: false } sample))
         {
-            Keep(record);
+            return false;
         }
 
-        return WantsSamples;
+        if (!part.IsNullIn(record))
+        {
+            sample.Add(part.BytesOf(record));
+        }
+
+        return !sample.IsFull;
     }
 
     public async Task PrepareAsync(EvolveTable evolveAsync, CancellationToken cancellationToken)
     {
-        if (_samples is not [var unbound, ..])
+        if (_unbound is not var (json, sample))
         {
             return;
         }
 
-        await evolveAsync(Evolve);
+        if (sample.RecordsCount == 0)
+        {
+            sample.Add(json);
+        }
 
         // Where the catalog takes no more columns, the properties are kept as text, and no record asks it again.
-        _mayGrow &= _decoder.Examine(unbound) is null && !_decoder.LacksColumns;
-        _samples.Clear();
-        _sampleBytes = 0;
+        _isRefused = await evolveAsync(table => Evolve(table, sample)) is not null;
+        _ = _decoder.Examine(json);
+        _decoder.Lacks.Ignore();
+        _unbound = null;
     }
 
-    private void Keep(in RecordView record)
+    private Evolution Evolve(TableMetadata table, JsonSample sample)
     {
-        _samples.Add(part.BytesOf(record).ToArray());
-        _sampleBytes += _samples[^1].Length;
-    }
-
-    private Evolution Evolve(TableMetadata table)
-    {
-        var inference = new JsonInference(part.ColumnsIn(table.Schema), JsonInference.RoomIn(table));
-        _samples.ForEach(sample => inference.Learn(sample));
-        var extended = part.ReplaceIn(table.Schema, inference.Columns);
-        return SchemaEvolution.Extend(table.Schema, table.LastColumnId, extended, rules);
+        var columns = JsonInference.Extend(part.ColumnsIn(table.Schema), ColumnRoom.In(table), sample);
+        return SchemaEvolution.Extend(table.Schema, table.LastColumnId, part.ReplaceIn(table.Schema, columns), rules);
     }
 }

@@ -51,8 +51,10 @@ internal sealed class RecordBinder
     public bool TryBind(in RecordView record, out RowBinding row)
     {
         Binding key = default, value = default;
-        var isBound = _values?.TryBind(record, out value) != false
-            && (value.Reason is not null || _keys?.TryBind(record, out key) != false);
+
+        // Both are asked, so that they look ahead together.
+        var isBound = _values?.TryBind(record, out value) != false;
+        isBound &= value.Reason is not null || _keys?.TryBind(record, out key) != false;
         row = new RowBinding(key, value);
         return isBound;
     }
@@ -61,7 +63,7 @@ internal sealed class RecordBinder
         _values?.TryUnbind(record, fetch) == true || _keys?.TryUnbind(record, fetch) == true;
 
     public bool LookAhead(in RecordView record) =>
-        _values?.LookAhead(record) == true || _keys?.LookAhead(record) == true;
+        (_values?.LookAhead(record) == true) | (_keys?.LookAhead(record) == true);
 
     public async Task PrepareAsync(EvolveTable evolveAsync, CancellationToken cancellationToken)
     {

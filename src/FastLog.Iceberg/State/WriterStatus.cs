@@ -1,4 +1,5 @@
 using FastLog.Iceberg.Format;
+using FastLog.Iceberg.Status;
 using FastLog.Iceberg.Writing;
 
 namespace FastLog.Iceberg.State;
@@ -16,6 +17,9 @@ internal sealed record WriterStatus(string Table, string WriterId)
 
     /// <summary>That of the whole table, so that a report needs neither catalog nor store.</summary>
     public TableProgress? Progress { get; init; }
+
+    /// <summary>Those of the whole table. Null from an earlier release.</summary>
+    public IReadOnlyList<Misfit>? Misfits { get; init; }
 
     public string? Error { get; init; }
 

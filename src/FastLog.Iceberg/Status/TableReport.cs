@@ -37,6 +37,9 @@ internal sealed record TableReport
 
     public IReadOnlyList<TableGap> Gaps { get; init; } = [];
 
+    /// <summary>As sentences. The frequent ones are problems too.</summary>
+    public IReadOnlyList<string> Misfits { get; init; } = [];
+
     public string? RetentionWarning { get; init; }
 
     public IReadOnlyList<string> Writers { get; init; } = [];
@@ -71,10 +74,12 @@ internal sealed record TableReport
             ? "no writer is running: see the brokers' health, or start 'fastlog table run'"
             : error;
         var grain = statuses.Select(status => status.Partitioning).FirstOrDefault(stored => stored is not null);
+        var misfits = Newest(statuses.Where(status => status.Misfits is not null))?.Misfits ?? [];
         string?[] warnings =
         [
             backlog?.RetentionWarning,
             Rejections.WarningOf(newest?.Progress, definition.RejectedName),
+            .. Status.Misfits.WarningsOf(misfits, nowMs),
             .. live.SelectMany(status => status.Warnings).Distinct(),
         ];
         return new TableReport
@@ -88,6 +93,7 @@ internal sealed record TableReport
             Location = newest?.Location,
             Error = error,
             Gaps = gaps,
+            Misfits = [.. misfits.Select(misfit => misfit.ToString())],
             RetentionWarning = backlog?.RetentionWarning,
             Writers = [.. live.Select(status => status.WriterId)],
             Problems = [.. ProblemsOf(standstill, gaps, warnings, nowMs)],

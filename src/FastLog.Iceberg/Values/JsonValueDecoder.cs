@@ -10,11 +10,6 @@ internal sealed class JsonValueDecoder(JsonPlan root) : ValueDecoder
 {
     private const int ShownCharsMax = 100;
 
-    public static InvalidDataException NotJson(JsonException cause) => new(
-        $"the value is not JSON of at most {SchemaLimits.NestingMax} levels: "
-        + $"see line {cause.LineNumber + 1}, byte {cause.BytePositionInLine + 1}",
-        cause);
-
     protected override void WriteColumns(FramedValue value, StructWriter row)
     {
         var body = value.Body;
@@ -38,9 +33,9 @@ internal sealed class JsonValueDecoder(JsonPlan root) : ValueDecoder
             // The reader throws if anything but white space follows.
             json.Read();
         }
-        catch (JsonException e)
+        catch (JsonException)
         {
-            throw NotJson(e);
+            throw JsonFaults.Of(body);
         }
     }
 

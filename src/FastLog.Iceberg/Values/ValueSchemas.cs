@@ -19,6 +19,7 @@ internal sealed class ValueSchemas(SchemaRegistryClient? registry, string topic,
 
     private static readonly TimeSpan RefusalLifetime = TimeSpan.FromSeconds(1);
     private static readonly ValueShape NoSchema = ValueShape.Refused("the value has no schema id");
+    private static readonly ValueShape Empty = ValueShape.Refused("the value is empty, so it has no schema id");
 
     private readonly string _subject = WireFormat.Subject(topic, isKey);
     private readonly Dictionary<(int Id, Guid Guid), Answer> _answers = [];
@@ -37,7 +38,7 @@ internal sealed class ValueSchemas(SchemaRegistryClient? registry, string topic,
         var framed = new FramedValue(value, idHeader);
         if (framed.Schema is not { } name)
         {
-            return NoSchema;
+            return value.IsEmpty ? Empty : NoSchema;
         }
 
         // The record that asked gets its answer however late it comes back, or it could ask forever.

@@ -1,7 +1,9 @@
 using FastLog.Iceberg.Columns;
 using FastLog.Iceberg.Files;
 using FastLog.Iceberg.Format;
+using FastLog.Iceberg.Inference;
 using FastLog.Iceberg.Rows;
+using FastLog.Iceberg.Status;
 using FastLog.Records;
 
 namespace FastLog.Iceberg.Writing;
@@ -25,7 +27,14 @@ internal sealed class PendingRows(
     private readonly List<DataFile> _written = [];
     private long _metricsBytes;
 
+    // Plain JSON has one decoder for each schema of the table, as it has one of these.
+    private MisfitTally? _valuesTally, _keysTally;
+
     public IReadOnlyList<DataFile> Files => _written;
+
+    /// <summary>What these rows have of plain JSON outside its first columns.</summary>
+    public IEnumerable<Misfit> Misfits =>
+        [.. _valuesTally?.Read("") ?? [], .. _keysTally?.Read($"{RecordPart.KeyFieldsName}.") ?? []];
 
     /// <summary>How many files there will be when all buffers are written.</summary>
     public int FilesCount { get; private set; }
@@ -52,6 +61,8 @@ internal sealed class PendingRows(
         var rows = BufferOf(table.Partitioning.PartitionOf(Envelope.MicrosOf(record)));
         var capacityBytes = rows.CapacityBytes;
         var failure = _envelope.Add(partition, record, binding, rows);
+        _valuesTally ??= (binding.Value.Decoder as PlainJsonDecoder)?.Tally;
+        _keysTally ??= (binding.Key.Decoder as PlainJsonDecoder)?.Tally;
         FilesCount += failure is null && rows.RowCount == 1 ? 1 : 0;
         HeldBytes += rows.CapacityBytes - capacityBytes;
         LargestBytes = Math.Max(LargestBytes, rows.SizeBytes);
@@ -118,6 +129,8 @@ internal sealed class PendingRows(
     {
         Invariant.Check(FilesCount == _written.Count, "no buffered row outlives its commit");
         _written.Clear();
+        _valuesTally?.Clear();
+        _keysTally?.Clear();
         (FilesCount, _metricsBytes) = (0, 0);
     }
 

@@ -4,6 +4,7 @@ using FastLog.Iceberg.Format;
 using FastLog.Iceberg.Rows;
 using FastLog.Iceberg.Snapshots;
 using FastLog.Iceberg.State;
+using FastLog.Iceberg.Status;
 using FastLog.Iceberg.Upkeep;
 using FastLog.Records;
 
@@ -104,6 +105,7 @@ internal sealed class TablePair
                 && rejected.Files.Sum(file => file.RecordCount) == advance.Rejected,
                 "a commit's files hold every record that it moves past");
             var change = await PrepareAsync(next, rows.Files, rejected.Files, cancellationToken);
+            change = Misfits.AddTo(change, Main, rows.Misfits, _context.NowMs);
             _lastAttempt = (advance, change.AddedSnapshot!.Id);
             Take(await Catalog.CommitAsync(Definition.Name, change, cancellationToken));
             await DeliverOutboxAsync(cancellationToken);

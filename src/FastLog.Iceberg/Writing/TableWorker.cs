@@ -130,6 +130,7 @@ internal sealed class TableWorker(
         {
             // Lag and retention matter most when a table cannot be opened.
             status = status with { Progress = stored?.Progress, Location = stored?.Location };
+            status = status with { Misfits = stored?.Misfits };
         }
 
         if (status.IsStopped || IsNews(status, stored))

@@ -47,6 +47,7 @@ internal sealed class TableWriter : IAsyncDisposable
         IsStopped = _running.IsCompleted,
         Location = Condition.Location,
         Progress = Condition.Progress,
+        Misfits = Condition.Misfits,
         Error = Condition.Error,
         Partitioning = Condition.Partitioning?.Grain,
         Warnings = [.. Condition.Warnings],

@@ -38,6 +38,7 @@ internal sealed class TopicFeed(
     private long _committedAt = context.Time.GetTimestamp();
     private long _checkedAt = context.Time.GetTimestamp();
     private Task _groupCommit = Task.CompletedTask;
+    private SampleWait? _wait;
     private bool _hasCommittedRecords;
     private bool _hasEnded;
 
@@ -47,7 +48,7 @@ internal sealed class TopicFeed(
 
     private TimeSpan UntilCommit => Interval - context.Time.GetElapsedTime(_committedAt);
 
-    private TimeSpan ReadTimeMax => appender.HeldBytes > 0 ? ShareInterval : CheckInterval;
+    private TimeSpan ReadTimeMax => appender.HeldBytes > 0 || _wait is not null ? ShareInterval : CheckInterval;
 
     private ILogger Logger => consumer.Options.Logger;
 
@@ -61,6 +62,7 @@ internal sealed class TopicFeed(
             {
                 var left = UntilCommit;
                 await ReadForAsync(Min(left > TimeSpan.Zero ? left : Interval, ReadTimeMax));
+                await EndWaitAsync();
                 await RetryAsync(appender.KeepToShareAsync);
                 var isCheckDue = context.Time.GetElapsedTime(_checkedAt) >= CheckInterval;
                 if (HasRecords ? UntilCommit <= TimeSpan.Zero || appender.HasAgingFiles : isCheckDue)
@@ -117,7 +119,7 @@ internal sealed class TopicFeed(
         // Timers round down to milliseconds.
         using var due = new CancellationTokenSource(duration + TimeSpan.FromMilliseconds(1), context.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(due.Token, stopping);
-        while (true)
+        while (_wait is not { IsEnded: true })
         {
             try
             {
@@ -135,6 +137,7 @@ internal sealed class TopicFeed(
             }
             catch (KafkaException e) when (e.ErrorCode is ErrorCode.OffsetOutOfRange or ErrorCode.CorruptMessage)
             {
+                _wait?.IsEnded = true;
                 await RelocateAsync(e);
             }
 
@@ -157,12 +160,24 @@ internal sealed class TopicFeed(
         var partition = new TopicAndPartition(fetched.Topic, fetched.Partition);
         try
         {
+            if (_wait is not null)
+            {
+                var records = fetched.GetEnumerator();
+                LookAhead(fetched.Partition, ref records, isAtRecord: false, _wait);
+                return;
+            }
+
             var next = PositionOf(partition) with { Offset = fetched.WantedOffset };
             while (PositionOf(partition) == next)
             {
                 if (TryAppendFrom(next.Offset, fetched))
                 {
                     _consumed[partition] = PositionOf(partition);
+                    return;
+                }
+
+                if (_wait is not null)
+                {
                     return;
                 }
 
@@ -193,7 +208,9 @@ internal sealed class TopicFeed(
             var record = records.Current;
             if (record.Offset >= offset && !appender.TryAppend(partition, records.LeaderEpoch, record))
             {
-                LookAhead(ref records);
+                var wait = new SampleWait(context.Time, _interval);
+                LookAhead(partition, ref records, isAtRecord: true, wait);
+                _wait = wait.IsEnded ? null : wait;
                 return false;
             }
         }
@@ -204,18 +221,31 @@ internal sealed class TopicFeed(
         return true;
     }
 
-    private void LookAhead(ref FetchedRecords.RecordsEnumerator records)
+    private void LookAhead(int partition, ref FetchedRecords.RecordsEnumerator records, bool isAtRecord, SampleWait wait)
     {
         try
         {
-            for (var wantsMore = true; wantsMore;)
+            for (; !wait.IsEnded && (isAtRecord || records.MoveNext()); isAtRecord = false)
             {
-                wantsMore = records.MoveNext() && appender.LookAhead(records.Current);
+                wait.IsEnded = wait.TryTake(partition, records.Current.Offset) && !appender.LookAhead(records.Current);
             }
         }
         catch (KafkaException e) when (e.ErrorCode == ErrorCode.CorruptMessage)
         {
             // The records before a damaged batch are appended first.
+            wait.IsEnded = true;
+        }
+    }
+
+    /// <summary>Gives the table its columns once the sample is complete, and goes back to the waiting records.
+    /// </summary>
+    private async Task EndWaitAsync()
+    {
+        if (_wait is { IsOver: true })
+        {
+            await RetryAsync(appender.PrepareAsync);
+            _wait = null;
+            consumer.Assignment.ToList().ForEach(Seek);
         }
     }
 

@@ -37,6 +37,9 @@ internal sealed class WriterCondition(TableContext context, ILogger logger)
 
     public TableProgress? Progress { get; set; }
 
+    /// <summary>Null until the table is open.</summary>
+    public IReadOnlyList<Misfit>? Misfits { get; private set; }
+
     /// <summary>Those that the group has given this writer.</summary>
     public IReadOnlyCollection<TopicAndPartition> Partitions { get; set; } = [];
 
@@ -64,12 +67,13 @@ internal sealed class WriterCondition(TableContext context, ILogger logger)
         Error,
         Progress?.Gaps ?? [],
         [Backlog?.RetentionWarning, Rejections.WarningOf(Progress, context.Definition.RejectedName), .. Warnings],
-        context.NowMs);
+        context.NowMs).Concat(Status.Misfits.WarningsOf(Misfits ?? [], context.NowMs));
 
     public void See(TablePair tables)
     {
         MetadataBytes = Math.Max(tables.Main.SizeBytes, tables.Rejected.SizeBytes);
         (Location, Partitioning, Progress) = (tables.Main.Location, tables.Main.Partitioning, tables.Progress);
+        Misfits = Status.Misfits.Of(tables.Main);
     }
 
     public void Fail(WriterActivity activity, Exception failure)

@@ -1,4 +1,3 @@
-using System.Text;
 using FastLog.Iceberg.Catalogs;
 using FastLog.Iceberg.Inference;
 using FastLog.Iceberg.State;
@@ -6,23 +5,24 @@ using FastLog.Iceberg.Tests.Writing;
 using FastLog.Iceberg.Values;
 using FastLog.Iceberg.Writing;
 using FastLog.Testing;
+using static FastLog.Iceberg.Tests.Inference.JsonTable;
 
 namespace FastLog.Iceberg.Tests.Inference;
 
 public sealed class PlainJsonTests : IDisposable
 {
-    private readonly ManualClock _clock = new();
+    private readonly JsonTable _table = new();
     private readonly TestLake _lake;
 
-    public PlainJsonTests() => _lake = new TestLake(_clock);
+    public PlainJsonTests() => _lake = _table.Lake;
 
-    public void Dispose() => _lake.Dispose();
+    public void Dispose() => _table.Dispose();
 
     [Theory]
     [InlineData("{'a':1,'b':1.5,'c':true,'d':'\\u00e9','e':null}", "{a: 1, b: 1.5, c: true, d: 'é'}")]
     [InlineData("{'a':{'b':[[],[1,null]]},'c':[{'d':1},{'e':2}]}", "{a: {b: [[], [1, null]]}, c: [{d: 1}, {e: 2}]}")]
     [InlineData("\uFEFF { 'a' : [1, 2.5] } ", "{a: [1, 2.5]}")]
-    [InlineData("{'a':[],'b':{}}", "{_other: {'a': '[]'}, b: {}}")]
+    [InlineData("{'a':[],'b':{}}", "{_other: {'a': '[]', 'b': '{}'}}")]
     [InlineData("{'2026-01-31':1,'':2}", "{_other: {'2026-01-31': '1', '': '2'}}")]
     [InlineData("{'0123456789abcdef':1}", "{_other: {'0123456789abcdef': '1'}}")]
     [InlineData("{'kafka_offset':1,'_file':2,'@t':3}", "{value_kafka_offset: 1, value__file: 2, _t: 3}")]
@@ -42,16 +42,12 @@ public sealed class PlainJsonTests : IDisposable
     }
 
     [Theory]
-    [InlineData("1", "1.5")]
-    [InlineData("1", "'1'")]
-    [InlineData("1", "9223372036854775808")]
-    [InlineData("1.5", "9007199254740993")]
+    [InlineData("1", "[]")]
+    [InlineData("1", "123456789012345678901234567890123456789")]
     [InlineData("1.5", "1e999")]
     [InlineData("'x'", "'\\ud800'")]
-    [InlineData("'x'", "{'b': 1}")]
     [InlineData("[1]", "[1, 2, true]")]
-    [InlineData("{'b':1}", "[{'b':1}]")]
-    public async Task What_does_not_fit_its_column_is_kept_as_text_beside_it(string first, string later)
+    public async Task What_no_column_can_hold_is_kept_as_text_beside_it(string first, string later)
     {
         await WriteAsync($"{{'in':{{'a':{first}}}}}");
         await WriteAsync($"{{'in':{{'a':{later},'z':1}}}}");
@@ -70,7 +66,7 @@ public sealed class PlainJsonTests : IDisposable
     }
 
     [Fact]
-    public async Task Two_writers_that_meet_a_property_with_different_types_share_one_column()
+    public async Task Two_writers_that_meet_a_property_with_different_types_share_the_first_column()
     {
         var slower = await _lake.OpenAsync(ValueMode.Json);
         _lake.Catalog.BeforeCommit = _ =>
@@ -81,24 +77,26 @@ public sealed class PlainJsonTests : IDisposable
 
         await TestLake.FeedAsync(slower, [RecordOf("{'a':true,'b':2}")], partition: 1);
 
-        Assert.Equal(["{a: 1}", "{_other: {'a': 'true'}, b: 2}"], await _lake.ShowAsync());
+        Assert.Equal(["{a: 1}", "{_other: {'a': 'true'}, a_boolean: true, b: 2}"], await _lake.ShowAsync());
     }
 
     [Fact]
     public async Task Properties_beyond_the_limits_are_kept_as_text()
     {
         var many = string.Join(',', Enumerable.Range(0, Planner.ColumnsMax).Select(index => $"'p{index}':1"));
+        var mixed = ObjectOf(400, index => $"'p{index}':{(index % 2 == 0 ? "1" : "true")}");
         var deep = $"{new string('[', Planner.NestingMax)}1{new string(']', Planner.NestingMax)}";
 
-        var table = (await WriteAsync($"{{'deep':{deep},'in':{{{many}}},{many}}}", "{'late':1}")).Tables.Main;
+        await WriteAsync($"{{'deep':{deep},'in':{mixed}}}");
+        var table = (await WriteAsync($"{{{many}}}", "{'late':1}")).Tables.Main;
 
         var rows = await _lake.ShowAsync();
         Assert.Equal(Planner.ColumnsMax, table.Schema.AllFields.Count());
-        Assert.Equal(JsonInference.NestedPropertiesMax + 1, table.Schema.Find("in")!.Type.Children.Count);
-        Assert.StartsWith($"{{_other: {{'deep': '{deep}', ", rows[0]);
-        Assert.Equal("{_other: {'late': '1'}}", rows[1]);
+        Assert.Equal(ColumnRoom.NestedWidthMax + 1, table.Schema.Find("in")!.Type.Children.Count);
+        Assert.StartsWith($"{{_other: {{'deep': '{deep}'}}, ", rows[0]);
+        Assert.Equal("{_other: {'late': '1'}}", rows[2]);
         var old = table with { Schema = table.Schemas[0], Schemas = [.. Enumerable.Repeat(table.Schema, 30)] };
-        Assert.Equal(0, JsonInference.RoomIn(old));
+        Assert.False(ColumnRoom.In(old).Allows(JsonColumn.RootOf(old.Schema.Root), first: null));
     }
 
     [Fact]
@@ -130,7 +128,7 @@ public sealed class PlainJsonTests : IDisposable
     [Fact]
     public async Task Appending_to_a_warm_buffer_allocates_nothing()
     {
-        const string Json = "{'a':[{'b':1.5,'c':'\\n'},{'c':1}],'7':true}";
+        const string Json = "{'a':[{'b':1.5,'c':'\\n'},{'c':1}],'7':true,'m':{'1':2}}";
         var (record, offset) = (RecordOf(Json), 5_000);
         var appender = await WriteAsync([.. Enumerable.Repeat(Json, offset)]);
 
@@ -139,12 +137,5 @@ public sealed class PlainJsonTests : IDisposable
         bool Append() => appender.TryAppend(0, 0, record.View with { Offset = offset++ });
     }
 
-    private static TestRecord RecordOf(string json) => new(0, Encoding.UTF8.GetBytes(json.Replace('\'', '"')));
-
-    private async Task<TableAppender> WriteAsync(params string[] values)
-    {
-        var appender = await _lake.OpenAsync(ValueMode.Json);
-        await TestLake.FeedAsync(appender, values.Select(RecordOf));
-        return appender;
-    }
+    private Task<TableAppender> WriteAsync(params string[] values) => _table.WriteAsync(values);
 }

@@ -3,6 +3,7 @@ using FastLog.Iceberg.Catalogs;
 using FastLog.Iceberg.Format;
 using FastLog.Iceberg.Rows;
 using FastLog.Iceberg.State;
+using FastLog.Iceberg.Tests.Inference;
 using FastLog.Iceberg.Tests.Writing;
 using FastLog.Schemas;
 using FastLog.Testing;
@@ -11,6 +12,8 @@ namespace FastLog.Iceberg.Tests.Rows;
 
 public sealed class TableOptionsTests : IDisposable
 {
+    private const string OneOf = "{'oneOf':[{'properties':{'a':{'type':'integer'}}},{'properties':{'b':{}}}]}";
+
     private readonly ManualClock _clock = new();
     private readonly TestLake _lake;
 
@@ -121,23 +124,51 @@ public sealed class TableOptionsTests : IDisposable
     {
         byte[] json = [.. "{}"u8];
 
-        Assert.Null(await TryAsync(hasRegistry: true, TestLake.Narrow, TestLake.Wide));
+        Assert.Empty(await TryAsync(hasRegistry: true, TestLake.Narrow, TestLake.Wide));
         Assert.Matches("1 of 2 .* years 1 to 9999", await TryAsync(hasRegistry: true, TestLake.Narrow, TestLake.Unfit));
-        Assert.Matches("1 of 2 .* no schema id$", await TryAsync(hasRegistry: false, TestLake.Unfit, json));
-        Assert.EndsWith("--values json would take them all", await TryAsync(hasRegistry: false, json));
+        Assert.Matches("1 of 2 .* no schema id. Rejected", await TryAsync(hasRegistry: false, TestLake.Unfit, json));
+        Assert.Contains("--values json would take them all. ", await TryAsync(hasRegistry: false, json));
 
-        Task<string?> TryAsync(bool hasRegistry, params byte[][] values) => TableTrial.FindWarningAsync(
-            Typed(),
-            [.. values.Select(value => new RecordSample(new TestRecord(0, value).View))],
-            hasRegistry ? _lake.Registry : null,
-            _clock,
-            Token);
+        Task<string> TryAsync(bool hasRegistry, params byte[][] values) =>
+            WarningsAsync(Typed(), values.Select(value => new TestRecord(0, value)), hasRegistry);
     }
+
+    [Theory]
+    [InlineData(null, "{'a':1} [1]", "^$")]
+    [InlineData(null, "", "^$")]
+    [InlineData(null, "[{'a':1}] [] {'a':1}", "^2 of 3 sampled value.s. get no columns.* _json")]
+    [InlineData(null, "{'4711':1} {}", "^the sampled values give no columns.* _other")]
+    [InlineData("{'properties':{'a':{'type':'integer'}}}", "{'a':1}", "^$")]
+    [InlineData("{'properties':{'a':{'type':'integer'}}}", "", "^$")]
+    [InlineData(OneOf, "{'a':1}", "^the schema of the values gives only columns of JSON text")]
+    [InlineData(OneOf, "", "^the schema of the values gives only columns of JSON text")]
+    public async Task A_trial_warns_of_options_that_give_no_useful_columns(string? schema, string values, string warning)
+    {
+        var table = schema is null
+            ? TestLake.Table with { Values = ValueMode.Json }
+            : Typed(new(SchemaType.Json) { Text = schema.Replace('\'', '"') });
+        var records = values.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(JsonTable.RecordOf);
+
+        Assert.Matches(warning, await WarningsAsync(table, records));
+    }
+
+    [Fact]
+    public async Task A_trial_warns_of_keys_that_are_no_objects() => Assert.StartsWith(
+        "1 of 1 sampled key(s) get no columns",
+        await WarningsAsync(TestLake.Table with { Keys = ValueMode.Json }, [new(0, null) { Key = [.. "7"u8] }]));
 
     private static SchemaSource Proto(string text) => new(SchemaType.Protobuf, $"syntax = \"proto3\"; {text}");
 
     private static TableDefinition Typed(NamedSchema? schema = null) =>
         TestLake.Table with { Values = ValueMode.Schema, ValueSchema = schema };
+
+    private async Task<string> WarningsAsync(
+        TableDefinition table, IEnumerable<TestRecord> records, bool hasRegistry = false)
+    {
+        var samples = records.Select(record => new RecordSample(record.View)).ToList();
+        var registry = hasRegistry ? _lake.Registry : null;
+        return string.Join('\n', await TableTrial.FindWarningsAsync(table, samples, registry, _clock, Token));
+    }
 
     private async Task WriteAsync(TableDefinition table, params byte[][] values) =>
         await TestLake.FeedAsync(await _lake.OpenAsync(table), values.Select(value => new TestRecord(0, value)));

@@ -43,11 +43,11 @@ public sealed class ValueSchemasTests : IDisposable
     }
 
     [Theory]
-    [InlineData("")]
-    [InlineData("7B2261223A317D")]
-    [InlineData("00FFFFFFFF00")]
-    public void A_value_without_an_id_is_rejected(string hex) =>
-        Assert.Equal("the value has no schema id", _schemas.Find(Convert.FromHexString(hex), default)?.Reason);
+    [InlineData("", "the value is empty, so it has no schema id")]
+    [InlineData("7B2261223A317D", "the value has no schema id")]
+    [InlineData("00FFFFFFFF00", "the value has no schema id")]
+    public void A_value_without_an_id_is_rejected(string hex, string reason) =>
+        Assert.Equal(reason, _schemas.Find(Convert.FromHexString(hex), default)?.Reason);
 
     [Theory]
     [InlineData(404, NotFound)]

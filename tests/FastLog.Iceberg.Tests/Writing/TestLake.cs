@@ -82,7 +82,7 @@ internal sealed class TestLake : IDisposable
             var index = (int)(offset - first);
             if (!appender.TryAppend(partition, 0, all[index].View with { Offset = offset }))
             {
-                _ = all.Skip(index + 1).All(later => appender.LookAhead(later.View));
+                _ = all.Skip(index).All(later => appender.LookAhead(later.View));
                 await appender.PrepareAsync(Token);
             }
         }

@@ -13,6 +13,7 @@ ODD = [
     {"kafka_offset": -1, "_file": "f", "$path": "p", "_other": 1, "_json": 2, "list": [{"Element": 1}]},
     {"paid": "maybe", "buyer": [1], "lines": [{"item": 7}, None], "quantity": 2 ** 70, "price": 2 ** 53 + 1},
     {"grid": [[], [1, None], None], "empty": {}, "mixed": [1, "one"], "text": "\ud800"},
+    {"carts": {"SKU-1001": {"qty": 1, "Value": 0.5}, "SKU-1002": None}, "counts": {"2026-01-31": 5}},
 ]
 
 
@@ -28,6 +29,8 @@ def restored(value, type):
         return value
     if type["type"] == "list":
         return [restored(one, type["element"]) for one in value]
+    if type["type"] == "map":
+        return {key: restored(one, type["value"]) for key, one in value}
     value = {name.lower(): one for name, one in value.items()}
     if value.get("_json") is not None:
         return json.loads(value["_json"])
@@ -36,8 +39,13 @@ def restored(value, type):
         if field["name"] != "_other" and not field["name"].startswith("kafka_"):
             source = re.search("from-field#(.*)", field.get("doc", ""))
             name = urllib.parse.unquote(source[1]) if source else field["name"]
-            properties[name] = restored(value[field["name"].lower()], field["type"])
-    return properties | {name: json.loads(text) for name, text in value["_other"] or []}
+            if properties.get(name) is None:
+                properties[name] = restored(value[field["name"].lower()], field["type"])
+    other = {name: json.loads(text) for name, text in value["_other"] or []}
+    for name, kept in other.items():
+        second = properties.get(name)
+        assert second is None or engines.comparable(second) == engines.comparable(kept), f"{name}: {second}, {kept}"
+    return properties | other
 
 
 def compare(trino, servers, schema):
@@ -54,4 +62,5 @@ def compare(trino, servers, schema):
         check.check_filter(trino, TOPIC, rows, column)
     price = "coalesce(price, try_cast(element_at(_other, 'price') AS double))"
     assert trino.query(f"SELECT max({price}) AS most FROM {TOPIC}") == [{"most": 2.0 ** 53}], "the manual's query"
+    assert trino.query(f"SELECT max(price_long) AS most FROM {TOPIC}") == [{"most": 2 ** 53 + 1}], "a second column"
     return len(rows)

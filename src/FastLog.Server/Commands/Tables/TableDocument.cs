@@ -43,5 +43,7 @@ internal sealed class TableDocument(TableReport report)
 
     public IReadOnlyList<TableGap> Gaps => report.Gaps;
 
+    public IReadOnlyList<string> Misfits => report.Misfits;
+
     public IReadOnlyList<string> Problems => report.Problems;
 }

@@ -44,6 +44,11 @@ internal static class TableOutput
             Line("gap", gap);
         }
 
+        foreach (var misfit in table.Misfits.Except(table.Problems))
+        {
+            Line("misfit", misfit);
+        }
+
         WriteWarnings(table.Problems, writer);
 
         void Line(string name, string? text)

@@ -5,6 +5,7 @@ using FastLog.Cluster.Health;
 using FastLog.Configs;
 using FastLog.Hosting;
 using FastLog.Iceberg.State;
+using FastLog.Iceberg.Status;
 using FastLog.Server.Commands.Health;
 
 namespace FastLog.Server.Tests.Commands.Tables;
@@ -67,6 +68,26 @@ public sealed class TableCommandTests : IAsyncLifetime
         Assert.Empty(await CheckAsync());
         var folder = new Uri((string)table["location"]!).LocalPath;
         Assert.NotEmpty(Directory.GetFiles(folder, "*.parquet", SearchOption.AllDirectories));
+    }
+
+    [Fact]
+    public async Task A_field_that_often_misses_its_column_is_named_by_describe_and_health()
+    {
+        const string Warning = "20 value(s) did not fit the column price: query price_double too";
+        await using var producer = new Producer(new() { BootstrapServers = _node.BootstrapServers });
+        await producer.ProduceAsync("prices", new ProducerRecord { Value = """{"price":20}"""u8.ToArray() });
+        await _shell.SucceedAsync("fastlog table create prices --values json --commit-interval-ms 100");
+        await using var admin = new AdminClient(Client);
+        await Wait.UntilAsync(async () => await TableReports.ReadAsync(admin, Wait.Timeout()) is [{ Rows: 1 }]);
+
+        for (var count = 0; count < 20; count++)
+        {
+            await producer.ProduceAsync("prices", new ProducerRecord { Value = """{"price":19.99}"""u8.ToArray() });
+        }
+
+        await Wait.UntilAsync(async () => await CheckAsync() is [{ Status: HealthStatus.Warning } check]
+            && check.Reason.Contains(Warning, StringComparison.Ordinal));
+        Assert.Contains($"warning: {Warning}", await _shell.SucceedAsync("fastlog table describe prices"));
     }
 
     [Fact]
