@@ -16,8 +16,11 @@ internal readonly record struct ColumnRoom(int ColumnsCount, int HistoryCount)
 
     private const int ColumnsPerFieldMax = 5;
 
+    // Without its second column, a field that has a first one gives wrong answers, however deep it is.
+    private const int SecondsPercentMin = 90;
+
     /// <summary>The share of both limits that the fields of each depth may fill. Deeper ones have the last.</summary>
-    private static readonly int[] PercentByDepth = [100, 90, 80, 70];
+    private static readonly int[] PercentByDepth = [100, 80, 70, 60];
 
     public static ColumnRoom In(TableMetadata table) =>
         new(table.Schema.AllFields.Count(), table.Schemas.Sum(schema => schema.AllFields.Count()));
@@ -26,6 +29,7 @@ internal readonly record struct ColumnRoom(int ColumnsCount, int HistoryCount)
     public bool Allows(JsonColumn parent, JsonColumn? first)
     {
         var percent = PercentByDepth[Math.Min(parent.Depth, PercentByDepth.Length - 1)];
+        percent = first is null ? percent : Math.Max(percent, SecondsPercentMin);
         return ColumnsCount < Planner.ColumnsMax / 100 * percent && HistoryCount < HistoryColumnsMax / 100 * percent
             && (first is null
                 ? parent.Map is null && (parent.Depth == 0 || parent.Width < NestedWidthMax)

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
@@ -9,6 +10,7 @@ namespace FastLog.Iceberg.Values;
 internal static class JsonFaults
 {
     private static readonly JsonReaderOptions AnyDepth = new() { MaxDepth = int.MaxValue };
+    private static readonly SearchValues<byte> WordEnds = SearchValues.Create(" \t\r\n,]}"u8);
 
     /// <summary>For a value that is not UTF-8, or that a reader has refused.</summary>
     public static InvalidDataException Of(ReadOnlySpan<byte> json) => new(
@@ -50,7 +52,7 @@ internal static class JsonFaults
 
     private static bool IsNotFinite(ReadOnlySpan<byte> text)
     {
-        var word = text.IndexOfAny(" \t\r\n,]}"u8) is >= 0 and var end ? text[..end] : text;
+        var word = text.IndexOfAny(WordEnds) is >= 0 and var end ? text[..end] : text;
         return Ascii.EqualsIgnoreCase(word, "nan"u8) || Ascii.EqualsIgnoreCase(word, "inf"u8)
             || Ascii.EqualsIgnoreCase(word, "infinity"u8);
     }

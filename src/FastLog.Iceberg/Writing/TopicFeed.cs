@@ -221,7 +221,8 @@ internal sealed class TopicFeed(
         return true;
     }
 
-    private void LookAhead(int partition, ref FetchedRecords.RecordsEnumerator records, bool isAtRecord, SampleWait wait)
+    private void LookAhead(
+        int partition, ref FetchedRecords.RecordsEnumerator records, bool isAtRecord, SampleWait wait)
     {
         try
         {

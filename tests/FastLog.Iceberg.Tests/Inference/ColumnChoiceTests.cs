@@ -119,7 +119,8 @@ public sealed class ColumnChoiceTests : IDisposable
     [Fact]
     public async Task Carts_with_ever_new_articles_leave_room_for_a_later_field()
     {
-        await _table.WriteAsync(Many(200, id => $"{{'id':{id},'items':{{'SKU-{1000 + id}':{{'qty':1,'cents':250}}}}}}"));
+        await _table.WriteAsync(
+            Many(200, id => $"{{'id':{id},'items':{{'SKU-{1000 + id}':{{'qty':1,'cents':250}}}}}}"));
         await _table.WriteAsync("{'id':200,'country':'NL'}");
 
         Assert.Equal("id: long, items: map<string, struct<qty: long, cents: long>>, country: string", _table.Columns());
@@ -150,6 +151,9 @@ public sealed class ColumnChoiceTests : IDisposable
         Assert.EndsWith("last: struct<a: long, b: long>, country: string", _table.Columns());
         Assert.DoesNotContain("more", _table.Columns());
         Assert.StartsWith("2 row(s) have fields for which no more columns", Assert.Single(_table.MisfitTexts));
+
+        await _table.WriteAsync("{'deep':{'o0':{'f0':0.5}}}");
+        Assert.Contains("f0_double: double", _table.Columns());
     }
 
     [Fact]
@@ -177,7 +181,8 @@ public sealed class ColumnChoiceTests : IDisposable
     [Fact]
     public async Task Keys_and_values_are_sampled_together()
     {
-        var appender = await _table.Lake.OpenAsync(TestLake.Table with { Keys = ValueMode.Json, Values = ValueMode.Json });
+        var options = TestLake.Table with { Keys = ValueMode.Json, Values = ValueMode.Json };
+        var appender = await _table.Lake.OpenAsync(options);
         TestRecord[] records = [RecordOf("{'a':1}"), RecordOf("{'a':1.5}")];
 
         await TestLake.FeedAsync(appender, records.Select(record => record with { Key = record.Value }));

@@ -142,7 +142,7 @@ public sealed class TableOptionsTests : IDisposable
     [InlineData("{'properties':{'a':{'type':'integer'}}}", "", "^$")]
     [InlineData(OneOf, "{'a':1}", "^the schema of the values gives only columns of JSON text")]
     [InlineData(OneOf, "", "^the schema of the values gives only columns of JSON text")]
-    public async Task A_trial_warns_of_options_that_give_no_useful_columns(string? schema, string values, string warning)
+    public async Task A_trial_warns_if_no_column_is_useful(string? schema, string values, string warning)
     {
         var table = schema is null
             ? TestLake.Table with { Values = ValueMode.Json }

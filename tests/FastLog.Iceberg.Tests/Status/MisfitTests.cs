@@ -54,7 +54,8 @@ public sealed class MisfitTests : IDisposable
         string[] texts =
         [
             "20 row(s) have no object with distinct names: query their JSON text in _json",
-            "15 row(s) have names that are data, or values that no column can hold: query their JSON text, as in _other",
+            "15 row(s) have names that are data, or values that no column can hold: "
+                + "query their JSON text, as in _other",
         ];
         Assert.Equal(texts, _table.MisfitTexts);
         Assert.Empty(Misfits.WarningsOf(Misfits.Of(_table.Main), nowMs: 0));
@@ -83,7 +84,8 @@ public sealed class MisfitTests : IDisposable
         await _table.WriteAsync(ObjectOf(100, at => $"'p{at}':1"));
         await _table.WriteAsync(ObjectOf(100, at => $"'p{at}':true"));
 
+        Dictionary<string, string> damaged = new() { [Misfits.Key] = "{" };
         Assert.Equal(Misfits.CountMax, Misfits.Of(_table.Main).Count);
-        Assert.Empty(Misfits.Of(_table.Main with { Properties = new Dictionary<string, string> { [Misfits.Key] = "{" } }));
+        Assert.Empty(Misfits.Of(_table.Main with { Properties = damaged }));
     }
 }

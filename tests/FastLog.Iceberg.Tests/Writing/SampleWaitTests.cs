@@ -77,7 +77,8 @@ public sealed class SampleWaitTests
         foreach (var (partition, mag) in new[] { (0, "2"), (0, "3"), (1, "4.5"), (1, "5") })
         {
             var value = JsonTable.RecordOf($"{{'mag':{mag}}}").Value;
-            var stored = await producer.ProduceAsync(TestLake.Name, new() { Partition = partition, Value = value }, Token);
+            var record = new ProducerRecord { Partition = partition, Value = value };
+            var stored = await producer.ProduceAsync(TestLake.Name, record, Token);
             await Wait.UntilAsync(() => consumer.Position(new(TestLake.Name, partition)) > stored.Offset);
         }
 
