@@ -14,6 +14,9 @@ internal sealed class ColumnLacks
 
     public int Count => _found.Count;
 
+    /// <summary>Whether inference has yet to see them.</summary>
+    public bool AreNew => _found.Count > 0 && !_ignored.Contains(HashOfAll());
+
     public void Add(JsonColumn parent, ReadOnlySpan<byte> name, JsonKinds kinds)
     {
         var hash = new HashCode();
@@ -32,4 +35,9 @@ internal sealed class ColumnLacks
 
     /// <summary>Ignores the lacks of this value. Once there are too many, it ignores all.</summary>
     public void Ignore() => _ignored.UnionWith(_found);
+
+    /// <summary>Ignores only a value that has exactly these lacks. Each of them may still call in another.</summary>
+    public void IgnoreTogether() => _ignored.Add(HashOfAll());
+
+    private int HashOfAll() => _found.Aggregate(0, HashCode.Combine);
 }

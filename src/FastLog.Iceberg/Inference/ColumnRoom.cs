@@ -14,6 +14,9 @@ internal readonly record struct ColumnRoom(int ColumnsCount, int HistoryCount)
     /// <summary>A table's metadata keeps every schema that it ever had, and each commit stores it again.</summary>
     public const int HistoryColumnsMax = 30_000;
 
+    /// <summary>Limits <see cref="JsonColumn.IdsWidth"/>, since no map can take the names at the top.</summary>
+    public const int IdsWidthMax = 200;
+
     private const int ColumnsPerFieldMax = 5;
 
     // Without its second column, a field that has a first one gives wrong answers, however deep it is.
@@ -26,13 +29,13 @@ internal readonly record struct ColumnRoom(int ColumnsCount, int HistoryCount)
         new(table.Schema.AllFields.Count(), table.Schemas.Sum(schema => schema.AllFields.Count()));
 
     /// <summary>Whether a field of a struct may get a column, beside the first that it may already have.</summary>
-    public bool Allows(JsonColumn parent, JsonColumn? first)
+    public bool Allows(JsonColumn parent, JsonColumn? first, ReadOnlySpan<byte> name)
     {
         var percent = PercentByDepth[Math.Min(parent.Depth, PercentByDepth.Length - 1)];
         percent = first is null ? percent : Math.Max(percent, SecondsPercentMin);
         return ColumnsCount < Planner.ColumnsMax / 100 * percent && HistoryCount < HistoryColumnsMax / 100 * percent
             && (first is null
-                ? parent.Map is null && (parent.Depth == 0 || parent.Width < NestedWidthMax)
+                ? parent is { Map: null, IsFull: false } && (parent.IdsWidth < IdsWidthMax || !DataNames.IsId(name))
                 : 1 + first.Seconds.Count < ColumnsPerFieldMax);
     }
 

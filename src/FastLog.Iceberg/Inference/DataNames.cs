@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using System.Text.RegularExpressions;
 
 namespace FastLog.Iceberg.Inference;
@@ -19,34 +20,68 @@ internal static partial class DataNames
         name.Length > NameBytesMax || !name.ContainsAnyExcept(NumberBytes)
         || (name.Length >= HexIdLengthMin && !name.ContainsAnyExcept(HexIdBytes));
 
-    /// <summary>Whether the sampled objects are maps. The fields that their struct has speak against that.</summary>
+    /// <summary>Whether a name is probably data, though a few fields are named like that too.</summary>
+    public static bool IsId(ReadOnlySpan<char> name)
+    {
+        foreach (var word in LongWord().EnumerateMatches(name))
+        {
+            if (IsRandom(name.Slice(word.Index, word.Length)))
+            {
+                return true;
+            }
+        }
+
+        return NumberedOrAddress().IsMatch(name);
+    }
+
+    public static bool IsId(ReadOnlySpan<byte> name)
+    {
+        Span<char> text = stackalloc char[NameBytesMax];
+        return !Encoding.UTF8.TryGetChars(name, text, out var length) || IsId(text[..length]);
+    }
+
+    /// <summary>Whether the sampled objects are maps, given the struct that earlier ones may have made.</summary>
     public static bool AreIn(JsonShape objects, JsonColumn? stored)
     {
-        var names = objects.Properties.Keys.Union(stored?.PropertyNames ?? []).ToList();
+        var absent = stored?.PropertyNames.Except(objects.Properties.Keys).ToList() ?? [];
         var newCount = objects.Properties.Keys.Count(name => stored?.Find(name) is null);
+
+        // On a slow topic no sample has many names, so those of earlier samples count too, if one map could hold them.
+        var earlierCount = stored is not null && JsonShape.AreOneFamily(stored.Children.Select(child => child.Takes))
+            ? absent.Count
+            : 0;
         return objects.HasValuesOfOneKind
-            && (10 * names.Count(LooksLikeId) >= 9 * names.Count
-                || (2 * newCount > objects.Properties.Count && AreTooManyOrRare(objects)));
+            && (stored is { IsFull: true } || AreMostlyIds(objects, absent)
+                || (2 * newCount > objects.Properties.Count && AreTooManyOrRare(objects, earlierCount)));
     }
 
-    private static bool AreTooManyOrRare(JsonShape objects)
+    private static bool AreMostlyIds(JsonShape objects, List<string> absent)
+    {
+        var names = objects.Properties.Select(property => (Name: property.Key, Count: property.Value.MentionsCount))
+            .Concat(absent.Select(name => (Name: name, Count: 1L))).ToList();
+        var ids = names.Where(one => one.Name == JsonSample.Unnamed || IsId(one.Name));
+        return 10 * ids.Sum(one => one.Count) >= 9 * names.Sum(one => one.Count);
+    }
+
+    private static bool AreTooManyOrRare(JsonShape objects, int earlierCount)
     {
         var (names, count) = (objects.Properties.Values, objects.CountOf(JsonKinds.Object));
-        return names.Count > ColumnRoom.NestedWidthMax
-            || (names.Count >= RareNamesMin && names.All(name => 2 * name.MentionsCount <= count)
-                && 4 * names.Average(name => name.MentionsCount) <= count);
+        var namesCount = names.Count + earlierCount;
+        return namesCount > ColumnRoom.NestedWidthMax
+            || (namesCount >= RareNamesMin && names.All(name => name.MentionsCount <= Math.Max(1, count / 2))
+                && 4 * names.Sum(name => name.MentionsCount) <= count * namesCount);
     }
 
-    private static bool LooksLikeId(string name) =>
-        name == JsonSample.Unnamed || NumberedOrAddress().IsMatch(name)
-        || LongWord().Matches(name).Any(word => IsRandom(word.Value));
-
     /// <summary>Camel case changes between capitals, small letters and digits less often than chance does.</summary>
-    private static bool IsRandom(string word)
+    private static bool IsRandom(ReadOnlySpan<char> word)
     {
-        var classes = word.Select(char.GetUnicodeCategory).ToList();
-        var changesCount = classes.Zip(classes.Skip(1)).Count(pair => pair.First != pair.Second);
-        return word.Any(char.IsAsciiDigit) && 3 * changesCount >= 2 * (word.Length - 1);
+        var changesCount = 0;
+        for (var at = 1; at < word.Length; at++)
+        {
+            changesCount += char.GetUnicodeCategory(word[at - 1]) == char.GetUnicodeCategory(word[at]) ? 0 : 1;
+        }
+
+        return word.ContainsAnyInRange('0', '9') && 3 * changesCount >= 2 * (word.Length - 1);
     }
 
     // As in SKU-100, u1000, /a/path, https://a.url and an@address.org.

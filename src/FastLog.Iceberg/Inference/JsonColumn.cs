@@ -92,6 +92,12 @@ internal sealed class JsonColumn
     /// <summary>About how many columns its properties take, without what is inside them.</summary>
     public int Width { get; private set; }
 
+    /// <summary>At the top, the part of <see cref="Width"/> that names like ids take.</summary>
+    public int IdsWidth { get; private set; }
+
+    /// <summary>Whether a nested struct is as wide as it may become.</summary>
+    public bool IsFull => Depth > 0 && Width >= ColumnRoom.NestedWidthMax;
+
     /// <summary>The first column of each property of a struct, the element of a list, or the value of a map.</summary>
     public List<JsonColumn> Children { get; } = [];
 
@@ -143,7 +149,9 @@ internal sealed class JsonColumn
 
         _positions[name] = Children.Count;
         Children.Add(added);
-        Width += child.Type is PrimitiveType ? 1 : GroupWidth;
+        var width = child.Type is PrimitiveType ? 1 : GroupWidth;
+        Width += width;
+        IdsWidth += Depth == 0 && DataNames.IsId(name) ? width : 0;
     }
 
     /// <summary>The column with all that was added inside it.</summary>

@@ -1,3 +1,4 @@
+using System.Text;
 using FastLog.Iceberg.Columns;
 using FastLog.Iceberg.Format;
 using FastLog.Iceberg.Values;
@@ -10,6 +11,8 @@ namespace FastLog.Iceberg.Inference;
 /// </summary>
 internal sealed class JsonInference
 {
+    private const int SureValuesMin = 10;
+
     private static readonly StructType NewObject = new([JsonColumn.Other]);
 
     private readonly JsonSample _sample;
@@ -33,6 +36,13 @@ internal sealed class JsonInference
         return (StructType)root.ToField().Type;
     }
 
+    /// <summary>Whether a field without a column has only a few whole numbers, which fractions may follow.</summary>
+    public static bool IsUnsure(JsonShape shape, JsonColumn? column) =>
+        (column is null && shape is { Kinds: JsonKinds.Small, ValuesCount: < SureValuesMin })
+        || (shape.Element is { } element && IsUnsure(element, column?.Children.FirstOrDefault()))
+        || shape.Properties.Any(field => IsUnsure(
+            field.Value, column is { IsMap: true, Children: [var values] } ? values : column?.Find(field.Key)));
+
     /// <summary>False for a value that is empty, or that no column could hold, as an array of mixed kinds.</summary>
     public static bool ShowsType(ReadOnlySpan<byte> json, JsonTokens tokens, int at, int depth) =>
         tokens.KindOf(json, at) switch
@@ -42,9 +52,6 @@ internal sealed class JsonInference
             JsonKinds.Array => depth < Planner.NestingMax && ArrayShowsType(json, tokens, at, depth),
             _ => true,
         };
-
-    /// <summary>Producers choose the names, so only what every engine takes gets into a schema.</summary>
-    public static string PlainName(string name) => string.Concat(name.Select(c => char.IsLetterOrDigit(c) ? c : '_'));
 
     private static bool ObjectShowsType(ReadOnlySpan<byte> json, JsonTokens tokens, int at, int depth)
     {
@@ -76,7 +83,8 @@ internal sealed class JsonInference
 
     private static Field ColumnFor(string name, IcebergType type, JsonColumn parent)
     {
-        var plain = PlainName(name);
+        // Producers choose the names, so only what every engine takes gets into a schema.
+        var plain = string.Concat(name.Select(c => char.IsLetterOrDigit(c) ? c : '_'));
         var spelled = parent.Find(name) is { } first ? ColumnNames.OfSecond(first.Column.Name, type)
             : plain.Equals(JsonColumn.Other.Name, StringComparison.OrdinalIgnoreCase) ? $"value_{plain}"
             : plain;
@@ -147,7 +155,7 @@ internal sealed class JsonInference
                 : [];
             foreach (var (type, _) in needs.OrderByDescending(need => need.Count).ToList())
             {
-                if (_room.Allows(parent, parent.Find(name)))
+                if (_room.Allows(parent, parent.Find(name), Encoding.UTF8.GetBytes(name)))
                 {
                     parent.Add(ColumnFor(name, type, parent), ~rank);
                     _room = _room.After(type);

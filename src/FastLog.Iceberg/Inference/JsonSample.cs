@@ -8,7 +8,7 @@ internal sealed class JsonSample
 {
     public const int RecordsMax = 10_000;
 
-    /// <summary>Stands for all names of an object that cannot get a column.</summary>
+    /// <summary>Stands for all names of an object that cannot get a column, or that are too many.</summary>
     public const string Unnamed = "";
 
     private const int BytesMax = 16 << 20;
@@ -16,6 +16,9 @@ internal sealed class JsonSample
 
     // Twice what a table can have, since the names that it already has count too.
     private const int NamesMax = 2 * Planner.ColumnsMax;
+
+    // More than a nested struct can have. Further names share a shape, so that one map does not use up all.
+    private const int NestedNamesMax = ColumnRoom.NestedWidthMax + 100;
 
     private readonly JsonTokens _tokens = new();
     private readonly char[] _name = new char[DataNames.NameBytesMax];
@@ -27,6 +30,9 @@ internal sealed class JsonSample
     public int RecordsCount { get; private set; }
 
     public bool IsFull => RecordsCount >= RecordsMax || _bytes >= BytesMax || _shapesCount >= ShapesMax;
+
+    /// <summary>Whether the first record alone has more shapes than a sample keeps.</summary>
+    public bool IsTruncated { get; private set; }
 
     /// <summary>A field that appears only in the last tenth is left to the sample that begins with it.</summary>
     public bool HasWatched(JsonShape field) => field.FirstRecord < RecordsCount - (RecordsCount / 10);
@@ -75,16 +81,25 @@ internal sealed class JsonSample
     private void AddProperties(ReadOnlySpan<byte> json, int at, JsonShape shape, int depth)
     {
         var properties = shape.Properties.GetAlternateLookup<ReadOnlySpan<char>>();
+        var kinds = JsonKinds.None;
         for (var name = at + 1; name < _tokens[at].Next; name = _tokens[name + 1].Next)
         {
+            kinds |= _tokens.KindOf(json, name + 1);
             var length = _tokens.TryGetText(json, name, out var text) && !DataNames.IsData(text)
                 ? Encoding.UTF8.GetChars(text, _name)
                 : 0;
+            if (depth > 0 && shape.Properties.Count >= NestedNamesMax
+                && !properties.ContainsKey(_name.AsSpan(0, length)))
+            {
+                length = Unnamed.Length;
+            }
+
             if (!properties.TryGetValue(_name.AsSpan(0, length), out var property))
             {
                 // One large record must not hide the fields at its top.
                 if (shape.Properties.Count >= NamesMax || (depth > 0 && _shapesCount >= ShapesMax))
                 {
+                    IsTruncated |= depth > 0 && RecordsCount == 0;
                     continue;
                 }
 
@@ -94,6 +109,8 @@ internal sealed class JsonSample
             property.MentionsCount++;
             AddValue(json, name + 1, property, depth + 1);
         }
+
+        shape.CountProperties(kinds);
     }
 
     private JsonShape NewShape()

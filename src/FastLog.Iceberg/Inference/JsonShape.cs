@@ -13,6 +13,9 @@ internal sealed class JsonShape
 
     private readonly long[] _counts = new long[KindsCount];
 
+    // For each family, the objects that have no values of another.
+    private readonly long[] _uniformCounts = new long[Families.Length];
+
     /// <summary>The number of the first record that has a value here.</summary>
     public int FirstRecord { get; private set; } = int.MaxValue;
 
@@ -29,10 +32,20 @@ internal sealed class JsonShape
     /// <summary>All elements of its arrays.</summary>
     public JsonShape? Element { get; set; }
 
-    /// <summary>Whether one map could hold nearly all properties of its objects.</summary>
-    public bool HasValuesOfOneKind =>
-        20 * Families.Max(family => Properties.Values.Sum(value => value.CountOf(family)))
-        >= 19 * Properties.Values.Sum(value => value.ValuesCount);
+    /// <summary>Whether one map could hold nearly all its objects. A single odd value keeps an object out.</summary>
+    public bool HasValuesOfOneKind => 20 * _uniformCounts.Max() >= 19 * CountOf(JsonKinds.Object);
+
+    public static bool AreOneFamily(IEnumerable<JsonKinds> kinds) =>
+        FamilyOf(kinds.Aggregate(JsonKinds.None, (all, one) => all | one)) >= 0;
+
+    /// <summary>Notes the kinds of the values that one of its objects has.</summary>
+    public void CountProperties(JsonKinds kinds)
+    {
+        if (FamilyOf(kinds & ~JsonKinds.Null) is >= 0 and var family)
+        {
+            _uniformCounts[family]++;
+        }
+    }
 
     public void Count(JsonKinds kind, int record)
     {
@@ -54,6 +67,8 @@ internal sealed class JsonShape
         return merged;
     }
 
+    private static int FamilyOf(JsonKinds kinds) => Array.FindIndex(Families, family => family.HasFlag(kinds));
+
     private void Add(JsonShape other)
     {
         FirstRecord = Math.Min(FirstRecord, other.FirstRecord);
@@ -61,6 +76,11 @@ internal sealed class JsonShape
         for (var bit = 0; bit < KindsCount; bit++)
         {
             _counts[bit] += other._counts[bit];
+        }
+
+        for (var family = 0; family < Families.Length; family++)
+        {
+            _uniformCounts[family] += other._uniformCounts[family];
         }
 
         if (other.Element is { } element)

@@ -1,4 +1,3 @@
-using System.Text;
 using FastLog.Iceberg.Status;
 
 namespace FastLog.Iceberg.Inference;
@@ -14,15 +13,14 @@ internal sealed class MisfitTally(JsonColumn root)
     public void CountRow(bool isSplit) => (_rowsCount, _wholeCount) = (_rowsCount + 1, _wholeCount + (isSplit ? 0 : 1));
 
     /// <summary>Notes a field without a column. It is suited for one if only a limit is in its way.</summary>
-    public void CountWithoutColumn(JsonColumn parent, ReadOnlySpan<byte> name, bool isSuited)
+    public void CountWithoutColumn(JsonColumn parent, bool isSuited)
     {
         var rows = isSuited ? _withoutRoom : _unsuited;
         (rows.Count, rows.Last) = (rows.Count + (rows.Last == _rowsCount ? 0 : 1), _rowsCount);
         if (rows.Parent is null || parent.Depth < rows.Parent.Depth)
         {
-            // A name that is data must not reach those who may see a table's status but not its records.
+            // Its name may be data, which must not reach those who may see a table's status but not its records.
             rows.Parent = parent;
-            rows.Name = isSuited ? JsonInference.PlainName(Encoding.UTF8.GetString(name)) : JsonColumn.Other.Name;
         }
     }
 
@@ -42,7 +40,7 @@ internal sealed class MisfitTally(JsonColumn root)
                 .Select(one => $"{one.Prefix}{one.Column.Column.Name}.").FirstOrDefault(prefix);
             return Misfit.Counted(cause, prefix + JsonColumn.Other.Name, _rowsCount, rows.Count) with
             {
-                Detail = Shorten(around + rows.Name),
+                Detail = Shorten(around + JsonColumn.Other.Name),
             };
         }
     }
@@ -69,7 +67,7 @@ internal sealed class MisfitTally(JsonColumn root)
         parent.Children.SelectMany(first => first.WithSeconds())
             .SelectMany(column => Walk(column, $"{prefix}{column.Column.Name}.").Prepend((column, prefix)));
 
-    /// <summary>The rows that have a field without a column, and the topmost of those fields.</summary>
+    /// <summary>The rows that have a field without a column, and the topmost struct with such a field.</summary>
     private sealed class Unplaced
     {
         public long Count { get; set; }
@@ -77,7 +75,5 @@ internal sealed class MisfitTally(JsonColumn root)
         public long Last { get; set; }
 
         public JsonColumn? Parent { get; set; }
-
-        public string Name { get; set; } = "";
     }
 }

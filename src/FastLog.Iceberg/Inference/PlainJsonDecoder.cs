@@ -38,6 +38,9 @@ internal sealed class PlainJsonDecoder : ValueDecoder
     /// <summary>Whether the examined value is an object whose properties can be stored apart.</summary>
     public bool IsSplit { get; private set; }
 
+    /// <inheritdoc cref="JsonInference.IsUnsure"/>
+    public bool IsUnsureOf(JsonSample sample) => JsonInference.IsUnsure(sample.Root, _root);
+
     /// <summary>Must precede the writing of each value.</summary>
     /// <returns>Null, or why the value is rejected.</returns>
     public string? Examine(ReadOnlySpan<byte> json)
@@ -79,7 +82,10 @@ internal sealed class PlainJsonDecoder : ValueDecoder
         var kind = _tokens.KindOf(json, at);
         if ((kind & column.Takes & (JsonKinds.Object | JsonKinds.Array)) == JsonKinds.None)
         {
-            return (kind & (column.Takes | JsonKinds.Null)) != JsonKinds.None;
+            // Inference chooses no double for large digits, but producers print whole doubles as those too.
+            return (kind & (column.Takes | JsonKinds.Null)) != JsonKinds.None
+                || (column.Takes == JsonKinds.Doubles && kind is JsonKinds.Large or JsonKinds.Huge
+                    && JsonNumbers.ToDouble(_tokens.JsonOf(json, at)) is not null);
         }
 
         var (elementsCount, lacksCount) = (_elementsCount, Lacks.Count);
@@ -132,7 +138,7 @@ internal sealed class PlainJsonDecoder : ValueDecoder
             child?.SeenIn = number;
             var (isInFirst, isSettled) = child is null ? (false, DataNames.IsData(text)) : Place(json, name + 1, child);
             _tokens[name].Note = isInFirst ? position : NoColumn;
-            if (!isSettled && _room.Allows(column, child)
+            if (!isSettled && _room.Allows(column, child, text)
                 && JsonInference.ShowsType(json, _tokens, name + 1, column.Depth + 1))
             {
                 Lacks.Add(column, _tokens.JsonOf(json, name), _tokens.KindsIn(json, name + 1));
@@ -152,7 +158,24 @@ internal sealed class PlainJsonDecoder : ValueDecoder
             return (Fits(json, at, first), isInMap);
         }
 
-        return Fits(json, at, first) ? (true, true) : (false, FindSecond(json, at, first) is not null);
+        // The fields of a full struct cannot call for columns, so the struct calls for a map.
+        return Fits(json, at, first)
+            ? (true, !first.IsFull || !HasMisfits(at))
+            : (false, FindSecond(json, at, first) is not null);
+    }
+
+    /// <summary>Whether the struct that an object was last fitted to keeps any of its values as text.</summary>
+    private bool HasMisfits(int at)
+    {
+        for (var name = at + 1; name < _tokens[at].Next; name = _tokens[name + 1].Next)
+        {
+            if (_tokens[name].Note == NoColumn && _tokens[name + 1].Type != JsonTokenType.Null)
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private bool IsForMap(int at, JsonColumn first) =>
@@ -188,6 +211,7 @@ internal sealed class PlainJsonDecoder : ValueDecoder
 
             var first = column.Children[(int)_tokens[name].Note];
             first.ValuesCount++;
+            first.MissesCount += IsForMap(name + 1, first) && HasMisfits(name + 1) ? 1 : 0;
             WriteValue(json, name + 1, first, writer[first.Index]);
             if (IsForMap(name + 1, first))
             {
@@ -213,17 +237,17 @@ internal sealed class PlainJsonDecoder : ValueDecoder
         if (column.Find(text, likely: 0) is >= 0 and var position)
         {
             column.Children[position].ValuesCount++;
+            column.Children[position].MissesCount++;
             WriteSecond(json, name + 1, column.Children[position], writer);
         }
         else if (column.Map is null && !_tokens.IsEmpty(name + 1))
         {
-            Tally.CountWithoutColumn(column, text, isSuited: showsType && !DataNames.IsData(text));
+            Tally.CountWithoutColumn(column, isSuited: showsType && !DataNames.IsData(text));
         }
     }
 
     private void WriteSecond(ReadOnlySpan<byte> json, int at, JsonColumn first, StructWriter writer)
     {
-        first.MissesCount++;
         if (FindSecond(json, at, first) is { } second)
         {
             WriteValue(json, at, second, writer[second.Index]);
@@ -290,6 +314,9 @@ internal sealed class PlainJsonDecoder : ValueDecoder
                 break;
             case (JsonKinds.Longs, _):
                 writer.WriteLong(note);
+                break;
+            case (JsonKinds.Doubles, JsonKinds.Large or JsonKinds.Huge):
+                writer.WriteDouble(JsonNumbers.ToDouble(_tokens.JsonOf(json, at))!.Value);
                 break;
             case (JsonKinds.Doubles, var kind):
                 writer.WriteDouble(kind == JsonKinds.Small ? note : BitConverter.Int64BitsToDouble(note));

@@ -15,6 +15,9 @@ internal readonly record struct Binding(ValueDecoder? Decoder, string? Reason = 
 /// <summary>Finds the columns for the keys or for the values of a topic. One thread at a time may use it.</summary>
 internal interface IPartBinder
 {
+    /// <summary>Whether the records shown to <see cref="LookAhead"/> are too few to choose a type well.</summary>
+    bool IsUnsure => false;
+
     /// <summary>Forgets the decoders of the table's former schema.</summary>
     void Follow(TableMetadata table);
 

@@ -15,13 +15,15 @@ internal sealed class JsonBinder(RecordPart part, TableMetadata first, ColumnRul
     private (byte[] Json, JsonSample Sample)? _unbound;
     private bool _isRefused;
 
+    public bool IsUnsure => _unbound is (_, var sample) && _decoder.IsUnsureOf(sample);
+
     public void Follow(TableMetadata table) =>
         (_decoder, _isRefused) = (new PlainJsonDecoder(part.ColumnsIn(table.Schema), ColumnRoom.In(table)), false);
 
     public bool TryBind(in RecordView record, out Binding binding)
     {
         binding = part.IsNullIn(record) ? default : new Binding(_decoder, _decoder.Examine(part.BytesOf(record)));
-        if (binding.Decoder is null || _isRefused || _decoder.Lacks.Count == 0)
+        if (binding.Decoder is null || _isRefused || !_decoder.Lacks.AreNew)
         {
             return true;
         }
@@ -62,7 +64,16 @@ internal sealed class JsonBinder(RecordPart part, TableMetadata first, ColumnRul
         // Where the catalog takes no more columns, the properties are kept as text, and no record asks it again.
         _isRefused = await evolveAsync(table => Evolve(table, sample)) is not null;
         _ = _decoder.Examine(json);
-        _decoder.Lacks.Ignore();
+        if (sample.IsTruncated)
+        {
+            // Inference has not seen all these fields, so a smaller record may still get columns for them.
+            _decoder.Lacks.IgnoreTogether();
+        }
+        else
+        {
+            _decoder.Lacks.Ignore();
+        }
+
         _unbound = null;
     }
 

@@ -42,6 +42,8 @@ internal sealed class RecordBinder
         };
     }
 
+    public bool IsUnsure => _values?.IsUnsure == true || _keys?.IsUnsure == true;
+
     public void Follow(TableMetadata table)
     {
         _keys?.Follow(table);

@@ -35,7 +35,7 @@ internal sealed record Misfit(MisfitCause Cause, string Column)
 
     public long LastMs { get; init; }
 
-    /// <summary>The field's second columns, or else an example of a field.</summary>
+    /// <summary>The field's second columns, or else one of the maps that keep the fields.</summary>
     public string Detail { get; init; } = "";
 
     public static Misfit Counted(MisfitCause cause, string column, long values, long misses) =>
@@ -49,8 +49,8 @@ internal sealed record Misfit(MisfitCause Cause, string Column)
     {
         MisfitCause.Type => $"{Count} value(s) did not fit the column {Column}: "
             + (Detail == "" ? "query their" : $"query {Detail} too, or their") + " JSON text in _other",
-        MisfitCause.NoRoom => $"{Count} row(s) have fields for which no more columns were allowed, such as {Detail}: "
-            + "query their JSON text in _other",
+        MisfitCause.NoRoom => $"{Count} row(s) have fields for which no more columns were allowed: "
+            + $"query their JSON text, as in {Detail}",
         MisfitCause.Unsuited => $"{Count} row(s) have names that are data, or values that no column can hold: "
             + $"query their JSON text, as in {Detail}",
         _ => $"{Count} row(s) have no object with distinct names: query their JSON text in {Column}",

@@ -50,13 +50,15 @@ internal static class Misfits
             : change.WithProperties(new Dictionary<string, string> { [Key] = JsonSerializer.Serialize(next, Json) });
     }
 
-    /// <summary>The frequent ones come first.</summary>
+    /// <summary>The frequent ones come first, and then the latest, so that old ones yield to new ones.</summary>
     public static List<Misfit> After(IReadOnlyList<Misfit> stored, IEnumerable<Misfit> counted, long nowMs) =>
     [
         .. stored.Concat(counted.Where(one => one.RecentValues > 0).Select(one => one with { LastMs = nowMs }))
             .GroupBy(one => (one.Cause, one.Column), (_, same) => same.Aggregate(Add))
             .Where(one => one.Count > 0)
-            .OrderByDescending(one => one.IsFrequentAt(nowMs)).ThenByDescending(one => one.Count).Take(CountMax),
+            .OrderByDescending(one => one.IsFrequentAt(nowMs))
+            .ThenByDescending(one => one.IsFrequentAt(nowMs) ? nowMs : one.LastMs)
+            .ThenByDescending(one => one.Count).Take(CountMax),
     ];
 
     public static IEnumerable<string> WarningsOf(IEnumerable<Misfit> misfits, long nowMs) =>

@@ -92,6 +92,9 @@ internal sealed class TableAppender
         return true;
     }
 
+    /// <inheritdoc cref="IPartBinder.IsUnsure"/>
+    public bool IsUnsure() => _binder.IsUnsure;
+
     /// <inheritdoc cref="IPartBinder.LookAhead"/>
     public bool LookAhead(in RecordView record) => _binder.LookAhead(record);
 

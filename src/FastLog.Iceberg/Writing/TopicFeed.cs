@@ -242,6 +242,7 @@ internal sealed class TopicFeed(
     /// </summary>
     private async Task EndWaitAsync()
     {
+        _wait?.IsUnsure = appender.IsUnsure();
         if (_wait is { IsOver: true })
         {
             await RetryAsync(appender.PrepareAsync);

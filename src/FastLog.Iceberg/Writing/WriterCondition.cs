@@ -72,8 +72,10 @@ internal sealed class WriterCondition(TableContext context, ILogger logger)
     public void See(TablePair tables)
     {
         MetadataBytes = Math.Max(tables.Main.SizeBytes, tables.Rejected.SizeBytes);
-        (Location, Partitioning, Progress) = (tables.Main.Location, tables.Main.Partitioning, tables.Progress);
+
+        // Progress comes last, so that a status that counts rows also has their misfits.
         Misfits = Status.Misfits.Of(tables.Main);
+        (Location, Partitioning, Progress) = (tables.Main.Location, tables.Main.Partitioning, tables.Progress);
     }
 
     public void Fail(WriterActivity activity, Exception failure)

@@ -131,12 +131,84 @@ public sealed class ColumnChoiceTests : IDisposable
     {
         await _table.WriteAsync("{'by':{'ann':1}}");
         await _table.WriteAsync(Many(40, at => $"{{'by':{{'u{at}':{at}}}}}"));
-        await _table.WriteAsync("{'by':{'ann':2,'bob':3}}");
+        await _table.WriteAsync("{'by':{'ann':4}}", "{'by':{'ann':2,'bob':3}}");
 
         Assert.Equal("by: struct<ann: long>, by_map: map<string, long>", _table.Columns());
         Assert.Equal(
             "{by: {_other: {'bob': '3'}, ann: 2}, by_map: {'ann': 2, 'bob': 3}}", (await _table.Lake.ShowAsync())[^1]);
         Assert.StartsWith("41 value(s) did not fit the column by: query by_map", Assert.Single(_table.MisfitTexts));
+    }
+
+    [Fact]
+    public async Task Names_that_come_one_in_a_sample_turn_out_to_be_data_too()
+    {
+        foreach (var record in Many(20, at => $"{{'by':{{'u{at}':1}}}}"))
+        {
+            await _table.WriteAsync(record);
+        }
+
+        Assert.EndsWith("u14: long>, by_map: map<string, long>", _table.Columns());
+    }
+
+    [Fact]
+    public async Task A_full_struct_gets_a_map_for_further_names()
+    {
+        await _table.WriteAsync($"{{'by':{ObjectOf(ColumnRoom.NestedWidthMax, at => $"'u{at}':1")}}}");
+        await _table.WriteAsync("{'by':{'u0':1,'ann':2}}");
+
+        Assert.EndsWith("u299: long>, by_map: map<string, long>", _table.Columns());
+    }
+
+    [Fact]
+    public async Task One_plain_name_among_many_ids_makes_no_struct()
+    {
+        await _table.WriteAsync(["{'by':{'default':1}}", .. Many(100, at => $"{{'by':{{'{at:x32}':1}}}}")]);
+
+        Assert.Equal("by: map<string, long>", _table.Columns());
+    }
+
+    [Fact]
+    public async Task Objects_that_each_have_one_odd_value_get_no_map_that_would_hold_none()
+    {
+        var items = ObjectOf(20, at => at == 0 ? "'currency':'EUR'" : $"'SKU-{1000 + at}':1");
+
+        await _table.WriteAsync(Many(3, _ => $"{{'items':{items}}}"));
+
+        Assert.StartsWith("items: struct<currency: string, SKU_1001: long", _table.Columns());
+        Assert.Empty(_table.MisfitTexts);
+    }
+
+    [Fact]
+    public async Task One_large_map_neither_fills_the_sample_nor_hides_the_fields_after_it()
+    {
+        var map = ObjectOf(1_500, at => $"'u{at}':{ObjectOf(6, field => $"'f{field}':1")}");
+
+        await _table.WriteAsync($"{{'by':{map},'meta':{{'a':1}}}}", "{'meta':{'a':1.5}}");
+
+        Assert.StartsWith("by: map<string, struct<f0: long", _table.Columns());
+        Assert.EndsWith("meta: struct<a: double>", _table.Columns());
+    }
+
+    [Fact]
+    public async Task A_field_that_a_sample_had_no_room_for_gets_its_column_from_a_smaller_record()
+    {
+        var maps = ObjectOf(110, one => $"'SKU-{1000 + one}':{ObjectOf(110, at => $"'SKU-{1000 + at}':1")}");
+
+        await _table.WriteAsync($"{{'by':{maps},'meta':{{'a':1}}}}", "{'meta':{'a':2}}");
+
+        Assert.Equal("{meta: {a: 2}}", (await _table.Lake.ShowAsync())[^1]);
+    }
+
+    [Fact]
+    public async Task Ids_at_the_top_leave_room_for_a_later_field_and_stay_out_of_reports()
+    {
+        await _table.WriteAsync(Many(Planner.ColumnsMax, at => $"{{'SKU-{1000 + at}':1}}"));
+        await _table.WriteAsync("{'ann@example.org':1,'country':'NL'}");
+
+        Assert.EndsWith("SKU_1199: long, country: string", _table.Columns());
+        Assert.Equal(
+            ["801 row(s) have fields for which no more columns were allowed: query their JSON text, as in _other"],
+            _table.MisfitTexts);
     }
 
     [Fact]
@@ -146,7 +218,7 @@ public sealed class ColumnChoiceTests : IDisposable
         var deep = ObjectOf(60, at => $"'o{at}':{inner}");
 
         await _table.WriteAsync($"{{'deep':{deep},'last':{{'a':1}}}}");
-        await _table.WriteAsync("{'country':'NL','last':{'b':1},'deep':{'o0':{'more':1}}}");
+        await _table.WriteAsync("{'country':'NL','last':{'b':1},'deep':{'o0':{'f0':1,'more':1}}}");
 
         Assert.EndsWith("last: struct<a: long, b: long>, country: string", _table.Columns());
         Assert.DoesNotContain("more", _table.Columns());

@@ -28,6 +28,7 @@ public sealed class PlainJsonTests : IDisposable
     [InlineData("{'kafka_offset':1,'_file':2,'@t':3}", "{value_kafka_offset: 1, value__file: 2, _t: 3}")]
     [InlineData("{'_other':1,'_json':2,'a, #b':3}", "{value__other: 1, _json_16: 2, a___b: 3}")]
     [InlineData("{'a.b':1,'a_b':2,'Kafka':3,'kafka':4}", "{a_b_15: 1, a_b: 2, Kafka: 3, kafka_18: 4}")]
+    [InlineData("{'a':{'SKU-1001':1,'b':null}}", "{a: {'SKU-1001': 1, 'b': null}}")]
     [InlineData("[1]", "{_json: '[1]'}")]
     [InlineData("null", "{_json: 'null'}")]
     [InlineData("{'a':1,'a':2}", "{_json: '{'a':1,'a':2}'}")]
@@ -53,6 +54,21 @@ public sealed class PlainJsonTests : IDisposable
         await WriteAsync($"{{'in':{{'a':{later},'z':1}}}}");
 
         Assert.Equal($"{{in: {{_other: {{'a': '{later}'}}, z: 1}}}}", (await _lake.ShowAsync())[1]);
+    }
+
+    [Theory]
+    [InlineData("10000000000000000")]
+    [InlineData("1152921504606847000")]
+    [InlineData("-100000000000000000000")]
+    public async Task A_stored_double_takes_large_digits_that_it_prints_the_same(string digits)
+    {
+        await WriteAsync("{'a':1.5,'b':[1.5]}");
+        await WriteAsync($"{{'a':{digits},'b':[{digits}]}}", $"{{'a':{digits}.0,'b':[{digits}.0]}}");
+
+        var rows = await _lake.ShowAsync();
+        Assert.Equal("a: double, b: list<double>", _table.Columns());
+        Assert.Equal(rows[2], rows[1]);
+        Assert.Empty(_table.MisfitTexts);
     }
 
     [Fact]
@@ -96,7 +112,7 @@ public sealed class PlainJsonTests : IDisposable
         Assert.StartsWith($"{{_other: {{'deep': '{deep}'}}, ", rows[0]);
         Assert.Equal("{_other: {'late': '1'}}", rows[2]);
         var old = table with { Schema = table.Schemas[0], Schemas = [.. Enumerable.Repeat(table.Schema, 30)] };
-        Assert.False(ColumnRoom.In(old).Allows(JsonColumn.RootOf(old.Schema.Root), first: null));
+        Assert.False(ColumnRoom.In(old).Allows(JsonColumn.RootOf(old.Schema.Root), first: null, "a"u8));
     }
 
     [Fact]

@@ -79,6 +79,20 @@ public sealed class MisfitTests : IDisposable
     }
 
     [Fact]
+    public void A_new_misfit_adds_up_though_old_ones_with_higher_counts_fill_the_property()
+    {
+        var old = Many(Misfits.CountMax, at => $"p{at}").Select(name => Misfit.Counted(MisfitCause.Type, name, 900, 5));
+        var misfits = Misfits.After([], old, nowMs: 0);
+
+        for (var nowMs = 1; nowMs <= 10; nowMs++)
+        {
+            misfits = Misfits.After(misfits, [Misfit.Counted(MisfitCause.Type, "new", 1, 1)], nowMs);
+        }
+
+        Assert.StartsWith("10 value(s) did not fit the column new", Assert.Single(Misfits.WarningsOf(misfits, 10)));
+    }
+
+    [Fact]
     public async Task The_property_stays_small_and_damage_to_it_stops_nothing()
     {
         await _table.WriteAsync(ObjectOf(100, at => $"'p{at}':1"));

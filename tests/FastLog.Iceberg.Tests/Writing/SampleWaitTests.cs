@@ -45,6 +45,25 @@ public sealed class SampleWaitTests
         Assert.True(wait.IsOver);
     }
 
+    [Theory]
+    [InlineData("{'mag':2}", 1, 15)]
+    [InlineData("{'in':[{'mag':2}]}", 9, 15)]
+    [InlineData("{'mag':2}", 10, 5)]
+    [InlineData("{'mag':2.5,'id':1,'by':{'8':1}}", 1, 5)]
+    public async Task A_few_whole_numbers_of_a_new_field_wait_longer_for_fractions(string json, int count, int seconds)
+    {
+        using var table = new JsonTable();
+        var (appender, record) = (await table.WriteAsync("{'id':0,'by':{'7':1}}"), JsonTable.RecordOf(json));
+        Assert.False(appender.TryAppend(0, 0, record.View with { Offset = 1 }));
+        Assert.True(Enumerable.Repeat(record, count).All(one => appender.LookAhead(one.View)));
+        var wait = new SampleWait(_time, TimeSpan.FromMinutes(1)) { IsUnsure = appender.IsUnsure() };
+
+        _time.Advance(TimeSpan.FromSeconds(seconds - 1));
+        Assert.False(wait.IsOver);
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Assert.True(wait.IsOver);
+    }
+
     [Fact]
     [Trait("Speed", "Slow")]
     public async Task Records_that_arrive_one_by_one_choose_their_column_together_and_are_stored_once()
