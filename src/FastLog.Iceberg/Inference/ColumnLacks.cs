@@ -15,7 +15,7 @@ internal sealed class ColumnLacks
     public int Count => _found.Count;
 
     /// <summary>Whether inference has yet to see them.</summary>
-    public bool AreNew => _found.Count > 0 && !_ignored.Contains(HashOfAll());
+    public bool AreNew(int valueBytes) => _found.Count > 0 && !_ignored.Contains(HashOfAll(valueBytes));
 
     public void Add(JsonColumn parent, ReadOnlySpan<byte> name, JsonKinds kinds)
     {
@@ -36,8 +36,8 @@ internal sealed class ColumnLacks
     /// <summary>Ignores the lacks of this value. Once there are too many, it ignores all.</summary>
     public void Ignore() => _ignored.UnionWith(_found);
 
-    /// <summary>Ignores only a value that has exactly these lacks. Each of them may still call in another.</summary>
-    public void IgnoreTogether() => _ignored.Add(HashOfAll());
+    /// <summary>Ignores only values of about this size that have exactly these lacks.</summary>
+    public void IgnoreTogether(int valueBytes) => _ignored.Add(HashOfAll(valueBytes));
 
-    private int HashOfAll() => _found.Aggregate(0, HashCode.Combine);
+    private int HashOfAll(int valueBytes) => _found.Aggregate(int.Log2(valueBytes), HashCode.Combine);
 }

@@ -23,7 +23,7 @@ internal sealed class JsonBinder(RecordPart part, TableMetadata first, ColumnRul
     public bool TryBind(in RecordView record, out Binding binding)
     {
         binding = part.IsNullIn(record) ? default : new Binding(_decoder, _decoder.Examine(part.BytesOf(record)));
-        if (binding.Decoder is null || _isRefused || !_decoder.Lacks.AreNew)
+        if (binding.Decoder is null || _isRefused || !_decoder.Lacks.AreNew(part.BytesOf(record).Length))
         {
             return true;
         }
@@ -67,7 +67,7 @@ internal sealed class JsonBinder(RecordPart part, TableMetadata first, ColumnRul
         if (sample.IsTruncated)
         {
             // Inference has not seen all these fields, so a smaller record may still get columns for them.
-            _decoder.Lacks.IgnoreTogether();
+            _decoder.Lacks.IgnoreTogether(json.Length);
         }
         else
         {

@@ -28,7 +28,7 @@ public sealed class PlainJsonTests : IDisposable
     [InlineData("{'kafka_offset':1,'_file':2,'@t':3}", "{value_kafka_offset: 1, value__file: 2, _t: 3}")]
     [InlineData("{'_other':1,'_json':2,'a, #b':3}", "{value__other: 1, _json_16: 2, a___b: 3}")]
     [InlineData("{'a.b':1,'a_b':2,'Kafka':3,'kafka':4}", "{a_b_15: 1, a_b: 2, Kafka: 3, kafka_18: 4}")]
-    [InlineData("{'a':{'SKU-1001':1,'b':null}}", "{a: {'SKU-1001': 1, 'b': null}}")]
+    [InlineData("{'a':{'SKU-1001':1,'SKU-1002':null}}", "{a: {'SKU-1001': 1, 'SKU-1002': null}}")]
     [InlineData("[1]", "{_json: '[1]'}")]
     [InlineData("null", "{_json: 'null'}")]
     [InlineData("{'a':1,'a':2}", "{_json: '{'a':1,'a':2}'}")]
