@@ -75,10 +75,14 @@ public sealed class TableCommandTests : IAsyncLifetime
     {
         const string Warning = "20 value(s) did not fit the column price: query price_double too";
         await using var producer = new Producer(new() { BootstrapServers = _node.BootstrapServers });
-        await producer.ProduceAsync("prices", new ProducerRecord { Value = """{"price":20}"""u8.ToArray() });
+        for (var count = 0; count < 10; count++)
+        {
+            await producer.ProduceAsync("prices", new ProducerRecord { Value = """{"price":20}"""u8.ToArray() });
+        }
+
         await _shell.SucceedAsync("fastlog table create prices --values json --commit-interval-ms 100");
         await using var admin = new AdminClient(Client);
-        await Wait.UntilAsync(async () => await TableReports.ReadAsync(admin, Wait.Timeout()) is [{ Rows: 1 }]);
+        await Wait.UntilAsync(async () => await TableReports.ReadAsync(admin, Wait.Timeout()) is [{ Rows: 10 }]);
 
         for (var count = 0; count < 20; count++)
         {
