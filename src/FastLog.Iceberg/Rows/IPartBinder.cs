@@ -15,6 +15,9 @@ internal readonly record struct Binding(ValueDecoder? Decoder, string? Reason = 
 /// <summary>Finds the columns for the keys or for the values of a topic. One thread at a time may use it.</summary>
 internal interface IPartBinder
 {
+    /// <summary>Whether the records shown to <see cref="LookAhead"/> are too few to choose a type well.</summary>
+    bool IsUnsure => false;
+
     /// <summary>Forgets the decoders of the table's former schema.</summary>
     void Follow(TableMetadata table);
 
@@ -24,7 +27,7 @@ internal interface IPartBinder
     /// <summary>Unbinds a record that does not fit, if its schema may have changed before this fetch.</summary>
     bool TryUnbind(in RecordView record, long fetch);
 
-    /// <summary>Shows a record that follows the unbound one. False if no more are of use.</summary>
+    /// <summary>Shows the unbound record, and then those after it. False if no more are of use.</summary>
     bool LookAhead(in RecordView record);
 
     /// <summary>Gets what the unbound record needs, if there is one. It may be repeated after a failure.</summary>

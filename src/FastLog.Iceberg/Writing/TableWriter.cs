@@ -51,6 +51,7 @@ internal sealed class TableWriter : IAsyncDisposable
         IsStopped = _running.IsCompleted,
         Location = Condition.Location,
         Progress = Condition.Progress,
+        Misfits = Condition.Misfits,
         Error = Condition.Error,
         Partitioning = Condition.Partitioning is { Grain: TimeGrain.Day or TimeGrain.Hour } spec ? spec.Grain : null,
         Warnings = [.. Condition.Warnings],

@@ -42,6 +42,9 @@ internal sealed class WriterCondition(TableContext context, ILogger logger)
 
     public TableProgress? Progress { get; set; }
 
+    /// <summary>Null until the table is open.</summary>
+    public IReadOnlyList<Misfit>? Misfits { get; private set; }
+
     /// <summary>Those that the group has given this writer.</summary>
     public IReadOnlyCollection<TopicAndPartition> Partitions { get; set; } = [];
 
@@ -66,12 +69,15 @@ internal sealed class WriterCondition(TableContext context, ILogger logger)
         Error,
         Progress?.Gaps ?? [],
         [Backlog?.RetentionWarning, Rejections.WarningOf(Progress, context.Definition.RejectedName), .. Warnings],
-        context.NowMs);
+        context.NowMs).Concat(Status.Misfits.WarningsOf(Misfits ?? [], context.NowMs));
 
     public void See(TablePair tables)
     {
         _partitioningWarning = WarningOf(tables.Main, context.Definition.Partitioning);
         MetadataBytes = Math.Max(tables.Main.SizeBytes, tables.Rejected.SizeBytes);
+
+        // Progress comes last, so that a status that counts rows also has their misfits.
+        Misfits = Status.Misfits.Of(tables.Main);
         (Location, Partitioning, Progress) = (tables.Main.Location, tables.Main.Partitioning, tables.Progress);
     }
 
