@@ -14,10 +14,10 @@ public sealed class FetchWindowTests
         {
             Assert.Equal(_now, NextFetchAt());
             _window.OnFetch(_now);
-            Assert.Equal(FetchWindow.Never, NextFetchAt(hasNews: true));
+            Assert.Equal(FetchWindow.Never, NextFetchAt());
 
             Answer(roundTripMs: null);
-            Assert.Equal(FetchWindow.Never, NextFetchAt(hasNews: true));
+            Assert.Equal(FetchWindow.Never, NextFetchAt());
             Sync(afterMs: 50);
         }
     }
@@ -52,13 +52,13 @@ public sealed class FetchWindowTests
     }
 
     [Fact]
-    public void Fetches_to_a_distant_leader_leave_evenly_even_when_there_is_news()
+    public void Fetches_to_a_distant_leader_leave_evenly()
     {
         FetchAndAnswer(roundTripMs: 32);
         Sync(afterMs: 1);
         _window.OnFetch(_now);
 
-        Assert.Equal(_now + TimeSpan.FromMilliseconds(32.0 / FetchWindow.FetchesMax), NextFetchAt(hasNews: true));
+        Assert.Equal(_now + TimeSpan.FromMilliseconds(32.0 / FetchWindow.FetchesMax), NextFetchAt());
     }
 
     [Fact]
@@ -68,15 +68,7 @@ public sealed class FetchWindowTests
         FetchAndAnswer(roundTripMs: 20, isBulk: true);
         _window.OnFetch(_now);
 
-        Assert.Equal(FetchWindow.Never, NextFetchAt(hasNews: true));
-    }
-
-    [Fact]
-    public void A_near_leader_gets_the_fetch_with_the_news_of_a_quick_sync()
-    {
-        FetchAndAnswer(roundTripMs: 0.1);
-
-        Assert.Equal((FetchWindow.Never, _now), (NextFetchAt(), NextFetchAt(hasNews: true)));
+        Assert.Equal(FetchWindow.Never, NextFetchAt());
     }
 
     [Fact]
@@ -89,17 +81,28 @@ public sealed class FetchWindowTests
 
         Sync(afterMs: 1);
 
-        Assert.True(NextFetchAt(hasNews: true) <= _now);
+        Assert.True(NextFetchAt() <= _now);
     }
 
-    [Fact]
-    public void After_a_slow_sync_the_next_records_do_not_wait_for_the_sync_of_others()
+    [Theory]
+    [InlineData(40, 200, 16_384, true)]
+    [InlineData(1, 200, 16_384, false)]
+    [InlineData(40, 200, 200, false)]
+    [InlineData(40, 16_384, 16_384, false)]
+    public void Only_tiny_writes_beside_slow_larger_ones_are_fetched_and_reported_during_a_sync(
+        int syncMs, int bytes, int otherBytes, bool isPrompt)
     {
         FetchAndAnswer(roundTripMs: 0.1);
-        Sync(afterMs: 40);
+        Sync(syncMs);
+        _window.OnTold();
         FetchAndAnswer(roundTripMs: 0.1);
+        _window.OnRecords(bytes, _now);
+        _window.OnRecords(otherBytes, _now);
 
-        Assert.Equal(_now + TimeSpan.FromMilliseconds(2), NextFetchAt());
+        Assert.Equal(isPrompt ? _now + TimeSpan.FromMilliseconds(2) : FetchWindow.Never, NextFetchAt());
+        Assert.Equal(isPrompt, _window.IsReportDue(_now, hasNews: true));
+        Sync(syncMs);
+        Assert.True(_window.IsReportDue(_now, hasNews: false));
     }
 
     [Theory]
@@ -110,7 +113,7 @@ public sealed class FetchWindowTests
         FetchAndAnswer(roundTripMs, isBulk: true, bytes: LargestBytes);
         var bytes = LargestBytes;
 
-        while (NextFetchAt(hasNews: true) != FetchWindow.Never)
+        while (NextFetchAt() != FetchWindow.Never)
         {
             bytes += _window.AnswerBytesMax(LargestBytes);
             FetchAndAnswer(roundTripMs, isBulk: true, _window.AnswerBytesMax(LargestBytes));
@@ -123,9 +126,9 @@ public sealed class FetchWindowTests
     public void A_sync_that_hangs_stops_tiny_answers_too()
     {
         var count = 0;
-        for (; NextFetchAt(hasNews: true) != FetchWindow.Never && count < 1_000; count++)
+        for (; NextFetchAt() != FetchWindow.Never && count < 1_000; count++)
         {
-            FetchAndAnswer(roundTripMs: 20);
+            FetchAndAnswer(roundTripMs: 20, isBulk: true);
         }
 
         Assert.InRange(count, FetchWindow.FetchesMax, 200);
@@ -139,12 +142,12 @@ public sealed class FetchWindowTests
 
         _window.Reset();
 
-        Assert.Equal(FetchWindow.Never, NextFetchAt(hasNews: true));
+        Assert.Equal(FetchWindow.Never, NextFetchAt());
         Sync(afterMs: 1);
         Assert.Equal(_now, NextFetchAt());
     }
 
-    private TimeSpan NextFetchAt(bool hasNews = false) => _window.NextFetchAt(_now, LargestBytes, hasNews);
+    private TimeSpan NextFetchAt() => _window.NextFetchAt(_now, LargestBytes);
 
     private void FetchAndAnswer(double? roundTripMs, bool isBulk = false, int bytes = 1)
     {

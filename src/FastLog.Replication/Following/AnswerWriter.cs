@@ -28,7 +28,7 @@ internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor d
     private TaskCompletionSource? _turn;
     private Exception? _failure;
     private long _fetchedBytes;
-    private (long Bytes, int Count) _appends;
+    private (long Bytes, int Count, int Min, int Max) _appends;
 
     // The first part's records, if they were checked before memory turned them down.
     private BatchAdmission? _admission;
@@ -44,6 +44,9 @@ internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor d
 
     /// <summary>The bytes that the last answer has appended.</summary>
     public long AppendedBytes => _appends.Bytes;
+
+    /// <summary>The least and the most that it has appended to one log.</summary>
+    public (int Min, int Max) PartBytes => (_appends.Min, _appends.Max);
 
     /// <summary>Whether the last answer was so large that the next one should travel during its sync. Each further
     /// answer costs something for every partition in it.</summary>
@@ -196,7 +199,8 @@ internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor d
             }
 
             _appends.Bytes += sizeInBytes;
-            _appends.Count++;
+            _appends.Min = _appends.Count++ == 0 ? sizeInBytes : Math.Min(_appends.Min, sizeInBytes);
+            _appends.Max = Math.Max(_appends.Max, sizeInBytes);
         }
     }
 

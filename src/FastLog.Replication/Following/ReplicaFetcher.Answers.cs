@@ -91,6 +91,8 @@ internal sealed partial class ReplicaFetcher
                 _lastSync = sync;
                 _unsynced.Add((sync, _writer.AppendedBytes, since));
                 _window.OnUnsynced(_writer.AppendedBytes);
+                _window.OnRecords(_writer.PartBytes.Min, since);
+                _window.OnRecords(_writer.PartBytes.Max, since);
                 _ = WatchAsync(sync);
             }
         }

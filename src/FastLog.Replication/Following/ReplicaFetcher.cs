@@ -185,11 +185,11 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     /// <returns>False when it has set the alarm for what is to be done next.</returns>
     private async ValueTask<bool> TryAskAsync()
     {
-        var hasNews = _signal.TakeNews() || _context.NowMs >= _retryAtMs;
-        var now = Now;
+        var (hasNews, now) = (_signal.TakeNews(), Now);
         ForgetSynced(now);
-        var fetchAt = _window.NextFetchAt(now, _context.Options.FetchBytesMax, hasNews);
-        if (fetchAt <= now || (hasNews && _session.IsStreaming))
+        var fetchAt = _window.NextFetchAt(now, _context.Options.FetchBytesMax);
+        var isRetryDue = _session.IsStreaming && _context.NowMs >= _retryAtMs;
+        if (fetchAt <= now || isRetryDue || _window.IsReportDue(now, hasNews))
         {
             if (_connection is { IsOpen: false } && _window.PendingCount == 0)
             {
@@ -199,6 +199,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             }
 
             Plan();
+            _window.OnTold();
             var isFetch = fetchAt <= now && _session.Count > 0;
             if (isFetch || (_session.IsStreaming && _request.Topics.Count + _request.ForgottenTopicsData.Count > 0))
             {

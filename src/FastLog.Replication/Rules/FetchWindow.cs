@@ -14,6 +14,9 @@ internal sealed class FetchWindow(int fetchesMax = FetchWindow.FetchesMax)
 
     private const int UnsyncedAnswersMax = 128;
 
+    // A disk commits less than this at once, however long its rounds of other records are.
+    private const int TinyBytes = 8 * 1024;
+
     /// <summary>The time of a fetch that waits for an answer or a sync, and not for the clock.</summary>
     public static readonly TimeSpan Never = TimeSpan.MaxValue;
 
@@ -21,16 +24,19 @@ internal sealed class FetchWindow(int fetchesMax = FetchWindow.FetchesMax)
     private static readonly TimeSpan GapMin = TimeSpan.FromMilliseconds(1);
 
     // A tiny commit takes about this long, so its record should not wait longer for the sync of other records.
-    private static readonly TimeSpan SlowSync = TimeSpan.FromMilliseconds(2);
-    private static readonly TimeSpan SlowSyncKept = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TinySync = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan Lately = TimeSpan.FromSeconds(1);
 
     private TimeSpan _roundTrip = Never;
     private TimeSpan? _shortestSync;
     private TimeSpan _slowUntil;
+    private TimeSpan _tinyUntil;
+    private TimeSpan _largerUntil;
     private TimeSpan _sentAt;
     private int _unsyncedCount;
     private long _unsyncedBytes;
     private bool _isBulk;
+    private bool _hasSynced;
 
     /// <summary>Whether the leader streams.</summary>
     public bool IsStreaming { get; private set; }
@@ -58,8 +64,7 @@ internal sealed class FetchWindow(int fetchesMax = FetchWindow.FetchesMax)
     /// <summary>When the next fetch is due.</summary>
     /// <param name="now">The time.</param>
     /// <param name="largestBytes">replica.fetch.response.max.bytes.</param>
-    /// <param name="hasNews">Whether the follower has something to tell the leader anyway.</param>
-    public TimeSpan NextFetchAt(TimeSpan now, int largestBytes, bool hasNews)
+    public TimeSpan NextFetchAt(TimeSpan now, int largestBytes)
     {
         if (PendingCount == 0 && _unsyncedCount == 0)
         {
@@ -78,22 +83,34 @@ internal sealed class FetchWindow(int fetchesMax = FetchWindow.FetchesMax)
             return Never;
         }
 
-        if (_isBulk || (hasNews && PendingCount == 0))
+        if (_isBulk)
         {
             return now;
         }
 
-        // While syncs are quick, the fetch that replaces an answer waits for that sync, and so saves a report.
-        var isSlow = now < _slowUntil;
-        if (!isSlow && PendingCount + _unsyncedCount >= wantedCount)
+        // As a rule the fetch that replaces an answer waits for that sync, and so saves a report.
+        var isMixed = IsMixed(now);
+        if (!isMixed && PendingCount + _unsyncedCount >= wantedCount)
         {
             return Never;
         }
 
         // Fetches that left together would come back together, and leave the leader without one for a round trip.
         var gap = _roundTrip / wantedCount;
-        return _sentAt + (isSlow && gap < SlowSync ? SlowSync : gap);
+        return _sentAt + (isMixed && gap < TinySync ? TinySync : gap);
     }
+
+    /// <summary>Whether the leader is to be told now. Other news waits for the end of an answer's sync, as a rule.
+    /// </summary>
+    public bool IsReportDue(TimeSpan now, bool hasNews) =>
+        IsStreaming && (_hasSynced || (hasNews && (_unsyncedCount == 0 || IsMixed(now))));
+
+    /// <summary>The follower has looked for all that the leader does not know yet.</summary>
+    public void OnTold() => _hasSynced = false;
+
+    /// <summary>An answer has brought so many bytes for one partition.</summary>
+    public void OnRecords(int bytes, TimeSpan now) =>
+        (bytes < TinyBytes ? ref _tinyUntil : ref _largerUntil) = now + Lately;
 
     /// <summary>A fetch has left.</summary>
     public void OnFetch(TimeSpan now) => (PendingCount, _sentAt) = (PendingCount + 1, now);
@@ -117,9 +134,12 @@ internal sealed class FetchWindow(int fetchesMax = FetchWindow.FetchesMax)
     {
         (_unsyncedCount, _unsyncedBytes) = (_unsyncedCount - 1, _unsyncedBytes - bytes);
         _shortestSync = _shortestSync < now - since ? _shortestSync : now - since;
-        _slowUntil = now - since > 2 * SlowSync ? now + SlowSyncKept : _slowUntil;
+        (_slowUntil, _hasSynced) = (now - since > 2 * TinySync ? now + Lately : _slowUntil, true);
     }
 
     /// <summary>The connection has ended, and the next one may lead to another release or another place.</summary>
     public void Reset() => (PendingCount, IsStreaming, _isBulk, _roundTrip) = (0, false, false, Never);
+
+    /// <summary>Whether tiny writes would wait for the long rounds of larger ones.</summary>
+    private bool IsMixed(TimeSpan now) => now < _slowUntil && now < _tinyUntil && now < _largerUntil;
 }
