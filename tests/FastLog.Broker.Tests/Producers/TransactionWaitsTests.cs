@@ -55,13 +55,19 @@ public sealed class TransactionWaitsTests : IAsyncDisposable
             ApiKey.AddOffsetsToTxn => SendAndThaw(
                 new AddOffsetsToTxnRequest
                 {
-                    TransactionalId = Id, ProducerId = producerId, ProducerEpoch = epoch, GroupId = "group",
+                    TransactionalId = Id,
+                    ProducerId = producerId,
+                    ProducerEpoch = epoch,
+                    GroupId = "group",
                 },
                 3).ErrorCode,
             ApiKey.InitProducerId => SendAndThaw(
                 new InitProducerIdRequest
                 {
-                    TransactionalId = Id, TransactionTimeoutMs = 60_000, ProducerId = -1, ProducerEpoch = -1,
+                    TransactionalId = Id,
+                    TransactionTimeoutMs = 60_000,
+                    ProducerId = -1,
+                    ProducerEpoch = -1,
                 },
                 4).ErrorCode,
             _ => SendAndThaw(

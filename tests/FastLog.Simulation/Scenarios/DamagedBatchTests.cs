@@ -24,7 +24,9 @@ public sealed class DamagedBatchTests
             s.Wait(2_000);
 
             // The damage must hit a producer's last batch, since a later one would show its sequence number.
-            s.Await(() => s.FilesOf(1).Batches is [.., var hit, var last] && hit.ProducerId != last.ProducerId);
+            // The follower must have the copy that repairs it.
+            s.Await(() => s.FilesOf(1).Batches is [.., var hit, var last] && hit.ProducerId != last.ProducerId
+                && s.FilesOf(2).Batches[^1].Offset >= hit.Offset);
             s.Kill(1, 2);
             s.Damage(1, files => files.FlipRecord(files.Batches[^2].Offset));
             var before = s.Cluster.AcknowledgedCounts;
