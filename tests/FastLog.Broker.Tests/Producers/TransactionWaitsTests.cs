@@ -109,7 +109,9 @@ public sealed class TransactionWaitsTests : IAsyncDisposable
         await StartAsync();
         CommitWithoutMarkers(OldEnd);
 
-        Assert.Equal(ErrorCode.NotEnoughReplicas, _producer.Produce(_client, "t", "late", OldProduce, partition: 0));
+        _client.SendOnly(_client.Frame(_producer.Request("t", "late"), OldProduce));
+
+        Assert.Equal(ErrorCode.NotEnoughReplicas, Receive(OldProduce).ErrorCode);
     }
 
     [Theory]
