@@ -113,6 +113,17 @@ internal sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princ
     /// <summary>Ends the share sessions of the connection; null while it has had none.</summary>
     public Action<Connection>? OnDisconnected { get; set; }
 
+    /// <summary>Starts what the requests that arrived together have left to do.</summary>
+    public void OnPassCompleted(Connection connection)
+    {
+        Rounds.Start();
+        if (FetchLine is { } line && connection.Queue.IsWaitingForTurn)
+        {
+            // The follower's reports, and so its producers, would wait behind that request.
+            line.CutShort();
+        }
+    }
+
     /// <summary>What <see cref="Racks"/> remembers of this connection; any thread may replace it.</summary>
     public ref RackTraffic.Counter? RackCounterOf(bool isInbound) => ref isInbound ? ref _inbound : ref _outbound;
 

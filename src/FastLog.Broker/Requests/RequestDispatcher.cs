@@ -82,16 +82,8 @@ public sealed class RequestDispatcher : IRequestProcessor
     }
 
     /// <inheritdoc/>
-    void IRequestProcessor.OnPassCompleted(Connection connection)
-    {
-        var state = (ConnectionState)connection.State!;
-        state.Rounds.Start();
-        if (state.FetchLine is { } line && connection.Queue.IsWaitingForTurn)
-        {
-            // The follower's reports, and so its producers, would wait behind that request.
-            line.CutShort();
-        }
-    }
+    void IRequestProcessor.OnPassCompleted(Connection connection) =>
+        ((ConnectionState)connection.State!).OnPassCompleted(connection);
 
     /// <inheritdoc/>
     public void OnDisconnected(Connection connection) =>

@@ -1,4 +1,5 @@
 using FastLog.Client;
+using FastLog.Cluster.Node;
 using FastLog.Iceberg.State;
 using FastLog.Metadata.Images;
 using Microsoft.Extensions.Logging;
@@ -27,8 +28,7 @@ internal sealed class TokenUpgrade(TableLedger ledger, Func<int?> findOldBroker,
     /// brokers serve no catalog, and are known by their lack of the registry.
     /// </summary>
     public static int? FindOldBroker(IEnumerable<BrokerImage> brokers) => brokers
-        .FirstOrDefault(broker => broker.KnowsSchemas
-            && !broker.Features.Any(feature => feature.Name == FeatureLevels.SignedCatalogTokens.Name))?.Id;
+        .FirstOrDefault(broker => broker.KnowsSchemas && !CatalogTokenSupport.IsAnnouncedBy(broker))?.Id;
 
     /// <summary>Goes on after the keys are gone, since a rollback can bring new ones.</summary>
     public async Task RunAsync(CancellationToken stopping)

@@ -136,11 +136,6 @@ public static class FeatureLevels
     /// </summary>
     public static SupportedFeature Schemas { get; } = new("fastlog.schemas", 0, 1);
 
-    /// <summary>
-    /// What a broker announces beside them: its Iceberg catalog takes signed tokens. No cluster has a level of it.
-    /// </summary>
-    public static SupportedFeature SignedCatalogTokens { get; } = new("fastlog.signed.catalog.tokens", 0, 1);
-
     /// <summary>What a broker announces beside them when it has an object store. No cluster has a level of it.</summary>
     public static SupportedFeature RemoteStore { get; } = new("fastlog.remote.store", 0, 1);
 
