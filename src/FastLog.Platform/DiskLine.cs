@@ -22,18 +22,26 @@ internal sealed class DiskLine(Func<DiskExecutor> disk) : IDiskQueue, IDiskWork
 
     public void Queue(DiskClass kind, IDiskWork work)
     {
-        lock (_lock)
+        try
         {
-            if (_first is not null)
+            lock (_lock)
             {
-                _waiting.Enqueue((kind, work));
-                return;
+                if (_first is not null)
+                {
+                    _waiting.Enqueue((kind, work));
+                    return;
+                }
+
+                MoveTo(work);
             }
 
-            MoveTo(work);
+            disk().Queue(kind, this);
         }
-
-        disk().Queue(kind, this);
+        catch (OutOfMemoryException full)
+        {
+            // The log's writes would wait for ever behind a piece that nobody runs.
+            Environment.FailFast("The heap has no room to queue a write for its disk.", full);
+        }
     }
 
     /// <summary>Takes an idle line until <see cref="Exit"/>, if the caller is a thread of its disk. So one piece of

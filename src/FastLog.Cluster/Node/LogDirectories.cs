@@ -118,10 +118,12 @@ internal sealed class LogDirectories
         {
             return files.DirectoryExists(Path.Combine(path, MetadataLog.Partition.ToString()));
         }
-        catch (DiskException)
+        catch (DiskException failure)
         {
-            // Said where it is opened.
-            return false;
+            throw new IOException(
+                $"cannot tell whether {path} has the metadata log: {failure.Message}. Repair that directory, or take "
+                + "it out of the configuration",
+                failure);
         }
     }
 

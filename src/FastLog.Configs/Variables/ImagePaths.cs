@@ -71,13 +71,30 @@ internal sealed class ImagePaths(string root, string? bitnamiMount)
     public string? FindDataVolume()
     {
         var table = Below("/proc/self/mountinfo");
-        if (!File.Exists(table) || File.Exists(Below($"{OwnData}/meta.properties")))
+        if (!File.Exists(table))
         {
             return null;
         }
 
         var mounts = File.ReadLines(table).Select(line => line.Split(' ').ElementAtOrDefault(4)).ToHashSet();
-        return Array.Find(DataDirectories, paths => paths.Any(mounts.Contains)) is { } found ? Below(found[0]) : null;
+        return Array.Find(DataDirectories, paths => paths.Any(mounts.Contains)) is { } found && !MayHaveOwnData()
+            ? Below(found[0])
+            : null;
+    }
+
+    private bool MayHaveOwnData()
+    {
+        try
+        {
+            _ = File.GetAttributes(Below($"{OwnData}/meta.properties"));
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The image closes its own directory to the users of other images. A disk that fails is reported where the
+            // directory is opened, and no reason to begin a new cluster elsewhere.
+            return e is not (FileNotFoundException or DirectoryNotFoundException or UnauthorizedAccessException);
+        }
     }
 
     private string Below(string path) => Path.Combine(root, path[1..]);

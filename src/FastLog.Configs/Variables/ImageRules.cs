@@ -48,7 +48,11 @@ internal sealed partial class ImageRules(PropertiesDraft draft, VariableSet vari
     {
         try
         {
-            return File.Exists(identity) && !File.ReadLines(identity).Contains($"cluster.id={ApacheClusterId}");
+            return !File.ReadLines(identity).Contains($"cluster.id={ApacheClusterId}");
+        }
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return false;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

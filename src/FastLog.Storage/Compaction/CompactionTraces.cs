@@ -31,7 +31,7 @@ internal static class CompactionTraces
                 nextOffset = header.NextOffset;
             }
         }
-        catch (DiskException)
+        catch (DiskException failure) when (failure.IsUnreadable || failure.IsRefused)
         {
             // Whoever needs these records reports it.
         }

@@ -322,6 +322,8 @@ public sealed class FutureLog
         // Perhaps under the lock of the log that moves.
         public void Fail(Exception failure) => NodeEnvironment.Current.Queue(directory.Fail, failure);
 
+        public void Halt(Exception failure) => directory.Halt(failure);
+
         public void ForgetJournaled(LogCommits log)
         {
         }

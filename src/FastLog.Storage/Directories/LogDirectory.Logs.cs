@@ -204,9 +204,16 @@ public sealed partial class LogDirectory
             // The log is here all the same, and the next start deletes the old folder.
             source.FailAnywhere(failure);
         }
-
-        // Last, so that whoever waits for the end of the move finds one folder.
-        onMoved();
+        catch (Exception failure)
+        {
+            source.FailAnywhere(failure);
+            throw;
+        }
+        finally
+        {
+            // Last, so that whoever waits for the end of the move finds one folder.
+            onMoved();
+        }
     }
 
     private PartitionLog Load(TopicPartition partition, Guid topicId, LogConfig config, bool acceptsShortEnd)

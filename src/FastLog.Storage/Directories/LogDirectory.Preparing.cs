@@ -16,7 +16,7 @@ public sealed partial class LogDirectory
     public void Prepare(IReadOnlyCollection<NewLog> logs)
     {
         ArgumentNullException.ThrowIfNull(logs);
-        if (logs.Count < SyncAllLogsMin || IsOffline || !Space.Reserve.IsWhole)
+        if (!AreSyncedTogether(logs.Count) || IsOffline || !Space.Reserve.IsWhole)
         {
             return;
         }

@@ -80,10 +80,12 @@ public sealed partial class LogDirectory
     void ILogHome.Fail(Exception failure)
     {
         if (failure is DiskException { IsRefused: true } refusal)
-            TellRefused(refusal);
+            _resources.ReportFailedFile(refusal);
         else
             Fail(failure);
     }
+
+    void ILogHome.Halt(Exception failure) => FailAnywhere(failure);
 
     void ILogHome.SyncNames() => SyncRootIfDirty();
 
@@ -100,20 +102,19 @@ public sealed partial class LogDirectory
             TellFailed(failure);
     }
 
-    // Whoever asks for the file gets an error, and all else is served. Once for each file: it may be asked for often.
-    private void TellRefused(DiskException refusal)
-    {
-        if (_refusedFiles.TryAdd(refusal.Path, refusal.ErrorNumber))
-            _logger.LogError(
-                "{Problem}. Requests that need it fail with KAFKA_STORAGE_ERROR; all others are served",
-                refusal.Message);
-    }
-
     // Offline at once; whoever hears of it does so on another thread, as the caller may hold a log's lock.
-    private void FailAnywhere(DiskException failure)
+    private void FailAnywhere(Exception failure)
     {
-        if (TryTakeOffline(failure))
-            NodeEnvironment.Current.Queue(TellFailed, failure);
+        try
+        {
+            if (TryTakeOffline(failure))
+                NodeEnvironment.Current.Queue(TellFailed, failure);
+        }
+        catch (OutOfMemoryException full)
+        {
+            // Its partitions would keep their leader, and take no write any more.
+            Environment.FailFast("A log directory has failed, and the heap has no room to report that.", full);
+        }
     }
 
     private bool TryTakeOffline(Exception failure) => Interlocked.CompareExchange(ref _failure, failure, null) is null;
@@ -158,7 +159,7 @@ public sealed partial class LogDirectory
         }
         catch (DiskException refusal) when (refusal.IsRefused)
         {
-            TellRefused(refusal);
+            _resources.ReportFailedFile(refusal);
         }
         catch (DiskException failure)
         {
@@ -237,7 +238,7 @@ public sealed partial class LogDirectory
         foreach (FutureLog future in Futures)
             future.Leave();
         Guarded(WriteEpochsTogether);
-        bool areMany = _logs.Count >= SyncAllLogsMin;
+        bool areMany = AreSyncedTogether(_logs.Count);
         bool areClosed = !IsOffline;
         foreach ((TopicPartition partition, PartitionLog log) in _logs)
             areClosed &= TryClose(partition, log, areMany);

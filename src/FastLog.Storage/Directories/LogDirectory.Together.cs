@@ -15,9 +15,13 @@ public sealed partial class LogDirectory
     // Found after an unclean stop, synced since, and not touched yet.
     private readonly ConcurrentDictionary<TopicPartition, bool> _foundSynced = new();
 
+    private bool _canSyncAll;
+
+    private bool AreSyncedTogether(int logsCount) => logsCount >= SyncAllLogsMin && _canSyncAll;
+
     private void SyncFoundLogs()
     {
-        if (_unopened.Count >= SyncAllLogsMin && TrySyncAll())
+        if (AreSyncedTogether(_unopened.Count) && TrySyncAll())
         {
             foreach (var (partition, _) in _unopened)
             {
@@ -49,7 +53,7 @@ public sealed partial class LogDirectory
         lock (_stagingLock)
         {
             var logs = _logs.Values.Select(log => log.Aids).Where(log => log.HasEpochsToWrite).ToList();
-            if (logs.Count < SyncAllLogsMin || Space.IsFull)
+            if (!AreSyncedTogether(logs.Count) || Space.IsFull)
             {
                 return;
             }

@@ -37,7 +37,6 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     private readonly DirectoryRepair _repair;
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _logs = new();
     private readonly ConcurrentDictionary<TopicPartition, Guid?> _unopened = new();
-    private readonly ConcurrentDictionary<string, int> _refusedFiles = new();
     private readonly Lock[] _partitionLocks = [.. Enumerable.Range(0, PartitionLocksCount).Select(_ => new Lock())];
     private readonly Lock _changeLock = new();
     private readonly Lock _rootLock = new();
@@ -265,6 +264,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     private void Load()
     {
         CheckJournal(DirectoryPath, _options, _files);
+        _canSyncAll = _files.CanSyncAll(DirectoryPath);
         Identify();
         if (_options.WasEmptied)
         {

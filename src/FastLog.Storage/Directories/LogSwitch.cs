@@ -26,7 +26,8 @@ internal static class LogSwitch
             throw new LogUnavailableException(set.Partition);
         }
 
-        var oldSegments = set.Segments;
+        var (oldSegments, source) = (set.Segments, set.Home);
+        SegmentSet? copy = null;
         try
         {
             log.Commits.Suspend(() =>
@@ -35,7 +36,7 @@ internal static class LogSwitch
                 set.CountCut();
                 set.Home.ForgetJournaled(log.Commits);
                 log.Commits.JournaledSequence = 0;
-                var copy = complete();
+                copy = complete();
                 set.MoveTo(home, copy.Store, copy.Segments);
                 log.Commits.CommitAll();
             });
@@ -45,6 +46,13 @@ internal static class LogSwitch
             // Appending here might be in vain: the next start may find the log there.
             set.IsClosed = true;
             set.ReleaseFiles();
+            throw;
+        }
+        catch (Exception failure) when (isInDoubt() || copy is not null)
+        {
+            // The same holds here, and the log may have either home by now.
+            source.Halt(failure);
+            set.Home.Halt(failure);
             throw;
         }
 

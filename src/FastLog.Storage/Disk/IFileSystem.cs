@@ -23,7 +23,8 @@ public readonly record struct DiskSpace(long TotalBytes, long UsableBytes);
 
 /// <summary>
 /// The disk as storage sees it. Three implementations: Linux's, a portable one, and one in memory that forgets what was
-/// not synced. Every failure is a <see cref="DiskException"/>. Names given back are without their directory.
+/// not synced. Every failure is a <see cref="DiskException"/>. Only "no such file" means that a name is absent.
+/// Names given back are without their directory.
 /// </summary>
 public interface IFileSystem
 {
@@ -72,6 +73,9 @@ public interface IFileSystem
     /// many. A help, not a promise: which file failed only its own <see cref="IFile.FlushData"/> tells.
     /// </summary>
     void SyncAll(string path);
+
+    /// <summary>Whether <see cref="SyncAll"/> is known to sync the file system of a directory.</summary>
+    internal bool CanSyncAll(string path) => true;
 
     /// <summary>How large the file system of a directory is, and how much of it is left to this process.</summary>
     DiskSpace SpaceOf(string path);

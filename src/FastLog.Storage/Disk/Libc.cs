@@ -24,6 +24,7 @@ internal static unsafe partial class Libc
     public const uint WaitForWrites = 4;
     public const long Ext4 = 0xEF53;
     public const long Xfs = 0x58465342;
+    public const long Btrfs = 0x9123683E;
     public const long Tmpfs = 0x01021994;
     public const int SetStatusFlags = 4;
     public const int NoAccessTime = 0x40000;

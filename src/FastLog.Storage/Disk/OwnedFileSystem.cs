@@ -36,6 +36,8 @@ internal sealed class OwnedFileSystem(IFileSystem files, DiskExecutor disk) : IF
 
     public void SyncAll(string path) => For("syncfs", path).SyncAll(path);
 
+    bool IFileSystem.CanSyncAll(string path) => For("statfs", path).CanSyncAll(path);
+
     public DiskSpace SpaceOf(string path) => For("statfs", path).SpaceOf(path);
 
     public IDisposable? TryLock(string path) => For("flock", path).TryLock(path);

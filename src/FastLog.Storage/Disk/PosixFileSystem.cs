@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using FastLog.Records;
+using FastLog.Storage.Disk;
 using Microsoft.Win32.SafeHandles;
 
 namespace FastLog.Storage;
@@ -33,7 +34,7 @@ public sealed class PosixFileSystem : IFileSystem
     }
 
     /// <inheritdoc/>
-    public bool FileExists(string path) => File.Exists(path);
+    public bool FileExists(string path) => Run("stat", path, () => FileStatus.IsFile(path));
 
     /// <inheritdoc/>
     public long FileLength(string path) => Run("stat", path, () => new FileInfo(path).Length);
@@ -43,7 +44,7 @@ public sealed class PosixFileSystem : IFileSystem
         Run("stat", path, () => new DateTimeOffset(File.GetLastWriteTimeUtc(path)).ToUnixTimeMilliseconds());
 
     /// <inheritdoc/>
-    public bool DirectoryExists(string path) => Directory.Exists(path);
+    public bool DirectoryExists(string path) => Run("stat", path, () => FileStatus.IsDirectory(path));
 
     /// <inheritdoc/>
     public void CreateDirectory(string path) => Run("mkdir", path, () => Directory.CreateDirectory(path));
@@ -72,7 +73,7 @@ public sealed class PosixFileSystem : IFileSystem
     /// <inheritdoc/>
     public void DeleteDirectory(string path) => Run("rmdir", path, () =>
     {
-        if (Directory.Exists(path))
+        if (FileStatus.IsDirectory(path))
             Directory.Delete(path, recursive: true);
         return true;
     });
@@ -93,6 +94,17 @@ public sealed class PosixFileSystem : IFileSystem
 
     /// <inheritdoc/>
     public void SyncAll(string path) => WithDirectory("syncfs", path, Libc.SyncFileSystem);
+
+    // FUSE and 9p do not pass syncfs on, gVisor syncs only open files, and ZFS has reported success for a pool that
+    // was suspended. So it counts only where it is known to work.
+    bool IFileSystem.CanSyncAll(string path)
+    {
+        using var directory = new SafeFileHandle(Libc.Open(path, OpenDirectoryFlags, 0), ownsHandle: true);
+        return Environment.Is64BitProcess
+            && !directory.IsInvalid
+            && Libc.DescribeFileSystem(directory, out var facts) == 0
+            && facts.Kind is Libc.Ext4 or Libc.Xfs or Libc.Btrfs;
+    }
 
     /// <inheritdoc/>
     public DiskSpace SpaceOf(string path)

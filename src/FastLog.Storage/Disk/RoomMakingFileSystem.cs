@@ -55,6 +55,8 @@ internal sealed class RoomMakingFileSystem(IFileSystem files, Action makeRoom) :
 
     public void SyncAll(string path) => Try(() => files.SyncAll(path));
 
+    bool IFileSystem.CanSyncAll(string path) => files.CanSyncAll(path);
+
     public DiskSpace SpaceOf(string path) => files.SpaceOf(path);
 
     public IDisposable? TryLock(string path) => files.TryLock(path);

@@ -112,12 +112,21 @@ internal sealed class GroupCommitFlusher
         IWorker? sleeper;
         lock (_gate)
         {
-            foreach (var log in logs)
+            try
             {
-                if (log.TryQueue(_home))
+                foreach (var log in logs)
                 {
-                    _schedule.Add(log);
+                    if (log.TryQueue(_home))
+                    {
+                        _schedule.Add(log);
+                    }
                 }
+            }
+            catch (Exception failure)
+            {
+                // A log that counts as queued and is not would never be committed again.
+                _home.Halt(failure);
+                throw;
             }
 
             sleeper = TakeSleeper();
@@ -282,6 +291,12 @@ internal sealed class GroupCommitFlusher
         {
             Halt();
             _onFailure(failure);
+        }
+        catch (Exception failure)
+        {
+            Halt();
+            _home.Halt(failure);
+            throw;
         }
     }
 

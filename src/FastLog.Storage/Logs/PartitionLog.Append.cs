@@ -385,12 +385,19 @@ public sealed partial class PartitionLog
 
     private void AnnounceAppend(ILogEvents? listener, long logEndOffset, bool becameDurable)
     {
-        Commits.MarkDirtyIfDue(Config);
-        if (listener is null)
-            return;
-        listener.OnAppended(logEndOffset);
-        if (becameDurable)
-            listener.OnDurableEndAdvanced(logEndOffset);
+        try
+        {
+            Commits.MarkDirtyIfDue(Config);
+            listener?.OnAppended(logEndOffset);
+            if (becameDurable)
+                listener?.OnDurableEndAdvanced(logEndOffset);
+        }
+        catch (Exception failure)
+        {
+            // The log has a batch that the flusher or its replica may never hear of.
+            Set.Home.Halt(failure);
+            throw;
+        }
     }
 
     private static Outcome Unusable =>

@@ -31,6 +31,28 @@ public sealed partial class PartitionLog
 
         using var held = active.Log.Acquire();
         var isIndexed = active.Appender.TryPrepareIndexes();
+        try
+        {
+            return WriteAndPublish(active, head, rest, first, rule, config, isIndexed, hasAbort);
+        }
+        catch (Exception failure) when (failure is not (DiskException or NeedsDiskException))
+        {
+            // The bytes, the indexes, the epochs and the producers may each have the batch or lack it.
+            Set.Home.Halt(failure);
+            throw;
+        }
+    }
+
+    private Outcome? WriteAndPublish(
+        LogSegment active,
+        ReadOnlySpan<byte> head,
+        in ReadOnlySequence<byte> rest,
+        in RecordBatchHeader first,
+        in RollRule rule,
+        LogConfig config,
+        bool isIndexed,
+        bool hasAbort)
+    {
         if (Gathering.Write(active, head, rest, config, rule.NowMs) is null)
         {
             return null;
@@ -44,7 +66,7 @@ public sealed partial class PartitionLog
             {
                 var payload = head.IsEmpty ? rest.Slice(RecordBatchHeader.SizeInBytes) : rest;
                 Publish(active, first, payload, config, isIndexed);
-                var result = Appended(first.BaseOffset, lastOffset, -1);
+                var result = Appended(first.BaseOffset, rule.LastOffset, -1);
                 outcome = new Outcome(result, IsWritten: true, IsDurable: !config.SyncsBeforeAck, Commits.Listener);
             }
         }

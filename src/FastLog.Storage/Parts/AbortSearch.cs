@@ -64,7 +64,8 @@ internal readonly struct AbortSearch(SegmentSet set)
     }
 
     /// <summary>Null when the segment cannot be read (any more).</summary>
-    private static bool? TryCollect(LogSegment segment, long fromOffset, long upperBoundOffset, List<AbortedTransactionEntry> found)
+    private bool? TryCollect(
+        LogSegment segment, long fromOffset, long upperBoundOffset, List<AbortedTransactionEntry> found)
     {
         if (!segment.Log.TryAcquire())
             return null;
@@ -72,8 +73,10 @@ internal readonly struct AbortSearch(SegmentSet set)
         {
             return segment.Transactions.Collect(fromOffset, upperBoundOffset, found);
         }
-        catch (DiskException)
+        catch (DiskException failure)
         {
+            if (set.IsUsable && !set.IsBeingCut && !segment.Log.IsRetired)
+                set.Store.Resources.ReportFailedFile(failure);
             return null;
         }
         finally

@@ -18,6 +18,12 @@ internal interface ILogHome
     void Fail(Exception failure);
 
     /// <summary>
+    /// A change of a log was interrupted and cannot be undone. The directory is offline when this returns, so nothing
+    /// of that state is served or stored, and the next start recovers the log. Any lock may be held.
+    /// </summary>
+    void Halt(Exception failure);
+
+    /// <summary>
     /// Returns once a crash cannot bring back from the commit journal what was appended up to now; what the journal
     /// vouched for is in the log's own files then. Called under the log's lock, after a cut was counted.
     /// </summary>

@@ -75,8 +75,17 @@ internal sealed class LogCuts(SegmentSet set, LogCommits commits, LogProducers p
         }
 
         producers.KeepProducers(set.Segments.FloorIndex(offset));
-        set.RaiseNotedStart(offset);
-        StartAt(offset);
+        try
+        {
+            set.RaiseNotedStart(offset);
+            StartAt(offset);
+        }
+        catch (Exception failure) when (failure is not (DiskException or LogUnavailableException))
+        {
+            // The next start may find the new start or the old one.
+            set.Home.Halt(failure);
+            throw;
+        }
     }
 
     /// <summary>The same after a cut, which may also lower the start.</summary>
@@ -172,14 +181,15 @@ internal sealed class LogCuts(SegmentSet set, LogCommits commits, LogProducers p
     // A cut that stops half-way leaves no log to go on with, so here even a full disk takes the directory offline.
     private void Cut(long offset, Action finish) => commits.Suspend(() =>
     {
-        LowerEnds(offset);
         try
         {
-            finish();
+            LowerEnds(offset);
+            set.RunToEnd(finish);
         }
-        catch (DiskException failure) when (failure.IsOutOfSpace || failure.IsRefused)
+        catch (Exception failure) when (failure is not DiskException)
         {
-            throw failure.AsFinal();
+            set.Home.Halt(failure);
+            throw;
         }
     });
 

@@ -76,8 +76,26 @@ internal sealed class LogRolls(SegmentSet set, LogCommits commits, LogProducers 
         active.Appender.StoreIndexes();
         new RecoveryAids(set).WriteEpochsIfMisleading();
         LogSegment next = set.Store.Create(baseOffset, config.Preallocate ? config.SegmentBytes : 0);
-        producers.WriteProducerSnapshot(set.Store, baseOffset);
-        set.Roll(next);
+        try
+        {
+            producers.WriteProducerSnapshot(set.Store, baseOffset);
+            set.Roll(next);
+        }
+        catch
+        {
+            // Appends go on in the old segment, and a start must not find another one in the midst of its offsets.
+            set.RunToEnd(() => Unmake(next));
+            throw;
+        }
+
         commits.MarkDirty();
+    }
+
+    private void Unmake(LogSegment segment)
+    {
+        segment.Log.Retire();
+        set.Store.Snapshot(segment.BaseOffset).DeleteUnsynced();
+        set.Store.DeleteFiles(segment.BaseOffset);
+        set.Store.SyncDirectory();
     }
 }

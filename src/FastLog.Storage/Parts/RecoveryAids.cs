@@ -109,7 +109,7 @@ internal sealed class RecoveryAids(SegmentSet set)
             var epochs = set.Epochs.TakeForWriting();
             writing(() => new LeaderEpochFile(set.Store.Files, set.Store.Directory).Write(epochs));
         }
-        catch (DiskException)
+        catch
         {
             set.Epochs.MarkDirty();
             throw;

@@ -94,16 +94,19 @@ internal sealed class SegmentReplacement(SegmentSet set)
                 return false;
             set.Compaction.HasRun |= isCompacted;
             set.Store.List.Delete();
-            SegmentSwap.Begin(set.Store, cleaned.BaseOffset);
             try
             {
-                FinishReplacing(replaced, cleaned);
+                SegmentSwap.Begin(set.Store, cleaned.BaseOffset);
             }
-            catch (DiskException failure) when (failure.IsOutOfSpace)
+            catch (Exception failure) when (failure is not DiskException { IsRefused: false })
             {
-                // Begun, a swap has to be finished: by the next start, if not here.
-                throw failure.AsFinal();
+                // It may have begun, and a start would finish it whatever the log had done since.
+                set.Home.Halt(failure);
+                throw;
             }
+
+            // Begun, a swap has to be finished: by the next start, if not here.
+            set.RunToEnd(() => FinishReplacing(replaced, cleaned));
             return true;
         }
     }

@@ -230,6 +230,27 @@ internal sealed class SegmentSet : ISegmentsOwner
         }
     }
 
+    /// <summary>
+    /// Runs a step that cannot be taken back. Whatever interrupts it takes the directory offline: a full disk, a
+    /// refused file and a full heap too. The caller reports a <see cref="DiskException"/> once its locks are free.
+    /// </summary>
+    public void RunToEnd(Action step)
+    {
+        try
+        {
+            step();
+        }
+        catch (DiskException failure) when (failure.IsOutOfSpace || failure.IsRefused)
+        {
+            throw failure.AsFinal();
+        }
+        catch (Exception failure) when (failure is not DiskException)
+        {
+            _home.Halt(failure);
+            throw;
+        }
+    }
+
     // A cut shortens the file before readers see the new segments: what they met meanwhile is no damage.
     public bool IsUncutSince(ImmutableArray<LogSegment> segments) => !IsBeingCut && segments == Segments;
 
@@ -329,9 +350,18 @@ internal sealed class SegmentSet : ISegmentsOwner
 
     public void ReportIfUnreadable(ImmutableArray<LogSegment> segments, LogSegment segment, DiskException failure)
     {
-        if (failure.IsUnreadable && IsUsable && IsUncutSince(segments))
+        if (!IsUsable || !IsUncutSince(segments))
+        {
+            return;
+        }
+
+        if (failure.IsUnreadable)
         {
             Damage.ReportUnreadable(segment, failure);
+        }
+        else
+        {
+            _store.Resources.ReportFailedFile(failure);
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using FastLog.Platform;
 using FastLog.Storage.Gathering;
 using Microsoft.Extensions.Logging;
@@ -7,6 +8,8 @@ namespace FastLog.Storage;
 /// <summary>What the segments of one directory share: its disk, descriptors and memory, each with a bound.</summary>
 internal sealed class DirectoryResources
 {
+    private readonly ConcurrentDictionary<string, int> _failedFiles = new();
+
     public DirectoryResources(
         DiskExecutor disk,
         LogDirectoryOptions options,
@@ -51,4 +54,15 @@ internal sealed class DirectoryResources
     }
 
     public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Logs a file that requests cannot use. Once for each file: they may ask for it often.</summary>
+    public void ReportFailedFile(DiskException failure)
+    {
+        if (_failedFiles.TryAdd(failure.Path, failure.ErrorNumber))
+        {
+            Logger.LogError(
+                "{Problem}. Requests that need it fail with KAFKA_STORAGE_ERROR; all others are served",
+                failure.Message);
+        }
+    }
 }

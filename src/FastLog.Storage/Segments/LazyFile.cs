@@ -94,9 +94,11 @@ internal sealed class LazyFile(SegmentFile owner, string suffix) : IFile
     {
         IFile? file = BeginSync();
         DiskException? failure = null;
+        bool isDone = false;
         try
         {
             file?.FlushData();
+            isDone = true;
         }
         catch (DiskException failed)
         {
@@ -105,7 +107,7 @@ internal sealed class LazyFile(SegmentFile owner, string suffix) : IFile
         }
         finally
         {
-            EndSync(isDone: failure is null, failure);
+            EndSync(isDone, failure);
         }
     }
 

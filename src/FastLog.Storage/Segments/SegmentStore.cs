@@ -31,7 +31,7 @@ internal sealed class SegmentStore(DirectoryResources resources, string director
     /// <summary>Tells the open log of a file that another program has truncated, and to which length.</summary>
     public Action<SegmentFile, int>? OnTruncated { get; set; }
 
-    /// <summary>An empty segment. What a full disk left half made is taken away again.</summary>
+    /// <summary>An empty segment. What a failure left half made is taken away again.</summary>
     /// <param name="baseOffset">Its first offset.</param>
     /// <param name="preallocateBytes">Space to reserve.</param>
     /// <param name="nameEnd">What its files' names end with: nothing, or .cleaned: see <see cref="SegmentSwap"/>.</param>
@@ -45,7 +45,7 @@ internal sealed class SegmentStore(DirectoryResources resources, string director
             if (preallocateBytes > 0)
                 made[0].Allocate(preallocateBytes);
         }
-        catch (DiskException)
+        catch
         {
             made.ForEach(file => file.Dispose());
             DeleteFiles(baseOffset, nameEnd);

@@ -304,7 +304,7 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
             // Once the log let go of the segment the name may be another's.
             if (owner.IsRetired)
                 throw new DiskException("open", Path, DiskException.NoSuchFile);
-            if (store.Files.FileExists(Path))
+            if (_file is null && store.Files.FileExists(Path))
                 _file = store.OpenFile(Path, isIndex: true);
         }
         _stored = _file is null ? 0 : (int)(_file.Length / AbortedTransactionEntry.SizeBytes);

@@ -30,6 +30,37 @@ public sealed class ManyLogsTests
     }
 
     [Fact]
+    public async Task Where_syncfs_does_not_sync_every_file_is_synced_by_itself()
+    {
+        SimulatedFileSystem disk = new(1) { IgnoresSyncAll = true };
+        LogStand stand = new(disk, logs: 20);
+        Prepare(stand);
+        stand.Directory.CreateOrOpen(Partitions[0], LogStand.TopicId, stand.Config)
+            .Append(TestBatches.Sequence(TestBatches.Make(1)), AppendOrigin.Client, 0);
+        AppendToAll(stand, epoch: 1);
+        stand.Directory.CheckpointRecoveryPoints();
+        stand.CutPower(survival: 0);
+        Assert.Equal(1, stand.Directory.CreateOrOpen(Partitions[0], LogStand.TopicId, stand.Config).LogEndOffset);
+
+        await stand.RestartCleanly();
+
+        Assert.True(stand.Directory.WasCleanShutdown);
+        Assert.DoesNotContain("syncfs", disk.Steps.Keys);
+    }
+
+    [Fact]
+    public void Only_file_systems_that_are_known_to_sync_get_a_syncfs()
+    {
+        IFileSystem files = new PosixFileSystem();
+        var type = new DriveInfo(AppContext.BaseDirectory).DriveFormat;
+
+        Assert.False(files.CanSyncAll("/proc"));
+        Assert.False(files.CanSyncAll("/no/such/directory"));
+        Assert.Equal(
+            type is "ext2" or "ext3" or "ext4" or "xfs" or "btrfs", files.CanSyncAll(AppContext.BaseDirectory));
+    }
+
+    [Fact]
     public void A_full_disk_leaves_no_half_made_log()
     {
         LogStand stand = new();

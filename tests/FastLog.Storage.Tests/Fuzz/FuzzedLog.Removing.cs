@@ -18,9 +18,17 @@ internal sealed partial class FuzzedLog
             ? config with { RetentionMs = limit, RetentionBytes = -1 }
             : config with { RetentionMs = -1, RetentionBytes = limit };
         _isBeingRetained = true;
-        stand.Directory.DeleteOldSegments([KeyValuePair.Create(Log.Partition, Model.DurableEndOffset)]);
+        try
+        {
+            stand.Directory.DeleteOldSegments([KeyValuePair.Create(Log.Partition, Model.DurableEndOffset)]);
+        }
+        finally
+        {
+            Log.Config = config;
+        }
+
+        failing.Excuse(stand.Directory.IsOffline);
         _isBeingRetained = false;
-        Log.Config = config;
 
         long start = Log.LogStartOffset;
         Assert.InRange(start, Model.StartOffset, Math.Max(Model.StartOffset, Model.DurableEndOffset));
@@ -40,6 +48,8 @@ internal sealed partial class FuzzedLog
         CleanerOptions options = new() { DedupeBufferBytes = random.Next(3) == 0 ? 24 * 8 : 1 << 16, IoBufferBytes = 64 };
         _isBeingCleaned = true;
         CleanerRun run = stand.Directory.Clean(Log, Model.DurableEndOffset, options);
+        failing.Disarm();
+        failing.Excuse(stand.Directory.IsOffline);
         _isBeingCleaned = false;
         List<byte[]> found = LogStand.ReadAll(Log);
         CheckCleaned(found);

@@ -1,4 +1,5 @@
 using FastLog.Records;
+using FastLog.Storage.Tests.Fuzz;
 
 namespace FastLog.Storage.Tests;
 
@@ -6,7 +7,7 @@ namespace FastLog.Storage.Tests;
 /// One log of a fuzzed directory beside its model: each operation is done to both and compared. The model is told first:
 /// a crash on the way may leave the operation done or not.
 /// </summary>
-internal sealed partial class FuzzedLog(Random random, LogStand stand, int number)
+internal sealed partial class FuzzedLog(Random random, LogStand stand, int number, FailingCalls failing)
 {
     private readonly long[] _producers = [0, 1, 2, 3];
     private int _leaderEpoch;
@@ -90,6 +91,7 @@ internal sealed partial class FuzzedLog(Random random, LogStand stand, int numbe
         ReadResult read = Log.MayHaveGaps || offset % 2 == 0
             ? Log.Read(offset, maxBytes, upperBound, atLeastOne)
             : Log.ReadRecords(offset, maxBytes, upperBound, atLeastOne);
+        failing.Excuse(read.Status == ReadStatus.StorageError);
         if (offset < Model.StartOffset || offset > Model.EndOffset)
         {
             Assert.Equal(ReadStatus.OutOfRange, read.Status);
@@ -152,6 +154,15 @@ internal sealed partial class FuzzedLog(Random random, LogStand stand, int numbe
         VerifyAll();
     }
 
+    /// <summary>A failed operation that left the log in service has happened completely, or not at all.</summary>
+    public void VerifyDoneOrUndone()
+    {
+        AdoptInterrupted();
+        if ((Log.LogStartOffset, Log.LogEndOffset) == (Before.StartOffset, Before.EndOffset))
+            Model = Before;
+        VerifyAll();
+    }
+
     public void VerifyAll()
     {
         // A crash while a log begins anew may leave two starts noted.
@@ -170,8 +181,12 @@ internal sealed partial class FuzzedLog(Random random, LogStand stand, int numbe
 
     public override string ToString() => $"{number}[{Model.StartOffset}..{Model.EndOffset} durable {Model.DurableEndOffset}]";
 
-    private AppendResult Append(byte[] batch, AppendOrigin origin = AppendOrigin.Client) =>
-        Log.Append(TestBatches.Sequence(batch), origin, _leaderEpoch);
+    private AppendResult Append(byte[] batch, AppendOrigin origin = AppendOrigin.Client)
+    {
+        AppendResult result = Log.Append(TestBatches.Sequence(batch), origin, _leaderEpoch);
+        failing.Excuse(result.Error == AppendError.StorageError);
+        return result;
+    }
 
     private string NextText() => $"{number}:{_text++}:";
 

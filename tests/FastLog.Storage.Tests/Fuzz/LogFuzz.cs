@@ -1,3 +1,4 @@
+using FastLog.Storage.Tests.Fuzz;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage.Tests;
@@ -11,6 +12,7 @@ internal sealed class LogFuzz
     private const int LogsMax = 4;
     private const int StepsPerJournalDamage = 100;
     private const int IdleMs = 5_000;
+    private const int StepsPerFailingCall = 12;
 
     private readonly Random _random;
     private readonly LogStand _stand;
@@ -21,6 +23,7 @@ internal sealed class LogFuzz
     private readonly int _stepsPerCrash;
     private readonly bool _isCompacted;
     private readonly bool _isPlanned;
+    private readonly FailingCalls _failing;
 
     public LogFuzz(int seed, long flushMessages, bool isPlanned = false)
     {
@@ -67,8 +70,9 @@ internal sealed class LogFuzz
         Disk.CutWriteUnitBytes = isPlanned ? 512 : 1;
         // The others meet that limit of RECOVERY.md now and then, in the last 16 bytes of a write.
         Disk.CutOverZerosBytesMin = isPlanned ? 0 : 16;
+        _failing = new FailingCalls(_random, Disk) { OnThrown = NoteFailedCall };
         for (int i = 0; i < _logs.Length; i++)
-            _logs[i] = new FuzzedLog(_random, _stand, i);
+            _logs[i] = new FuzzedLog(_random, _stand, i, _failing);
         _journalDamage = new JournalDamage(new Random(seed), _stand, _logs);
     }
 
@@ -98,7 +102,7 @@ internal sealed class LogFuzz
                 if (!stopsInside && _random.Next(_stepsPerCrash) == 0)
                     await Stop();
                 else
-                    Step();
+                    Step(_random.Next(100));
                 Disk.StepsToCrash = -1;
             }
             catch (SimulatedCrashException)
@@ -115,9 +119,97 @@ internal sealed class LogFuzz
         Array.ForEach(_logs, log => log.VerifyAll());
     }
 
-    private void Step()
+    /// <summary>Instead of crashes inside the steps, single calls fail: in them, in starts and in stops.</summary>
+    public async Task RunWithFailingCalls(int operations)
     {
-        switch (_random.Next(100))
+        for (int i = 0; i < operations; i++)
+        {
+            PassTime(_random.Next(50));
+            Array.ForEach(_logs, log => log.BeginStep());
+            if (_random.Next(_stepsPerCrash) == 0)
+                await StopWithFailingCall();
+            else
+                StepWithFailingCall();
+            Array.ForEach(_logs, log => log.EndStep());
+        }
+        Array.ForEach(_logs, log => log.VerifyAll());
+    }
+
+    private void StepWithFailingCall()
+    {
+        // Appends and reads are most steps, but the others make most kinds of calls.
+        bool isRare = _random.Next(StepsPerFailingCall) == 0;
+        if (isRare || _random.Next(4) == 0)
+            _failing.Arm(callsMax: 6);
+        bool hasFailed = !TryWhileFailing(() => Step(isRare ? _random.Next(83, 97) : _random.Next(97)));
+        if (_stand.Directory.IsOffline)
+        {
+            Count("stopped by a failed call");
+            Assert.Equal(AppendError.StorageError, _stand.Append().Error);
+            RestartWithFailingCall();
+        }
+        else if (hasFailed)
+        {
+            Count("undone after a failed call");
+            Array.ForEach(_logs, log => log.VerifyDoneOrUndone());
+        }
+    }
+
+    private async Task StopWithFailingCall()
+    {
+        if (_random.Next(2) == 0)
+        {
+            Count("stop");
+            _failing.Arm(callsMax: 20);
+            var failure = await Record.ExceptionAsync(async () => await _stand.Directory.DisposeAsync());
+            Assert.True(failure is null || failure == _failing.Thrown, $"{failure}");
+            _failing.Forget();
+        }
+        RestartWithFailingCall();
+    }
+
+    // A start that has succeeded must hold all that was promised, whatever error it met.
+    private void RestartWithFailingCall()
+    {
+        do
+        {
+            bool isKilled = _random.Next(2) == 0;
+            Do(isKilled ? "kill" : "power cut", isKilled ? Disk.Kill : () => Disk.Crash());
+            if (_random.Next(4) > 0)
+                _failing.Arm(callsMax: 60);
+        }
+        while (!TryWhileFailing(_stand.Start) || _stand.Directory.IsOffline);
+        VerifyRecovered();
+    }
+
+    private bool TryWhileFailing(Action operation)
+    {
+        try
+        {
+            operation();
+            Assert.True(_failing.Thrown is not null || !_stand.Directory.IsOffline, "offline without a failure");
+            return true;
+        }
+        catch (Exception failure) when (_failing.Thrown is not null
+            && failure is IOException or OutOfMemoryException or LogUnavailableException or CheckpointFormatException)
+        {
+            return false;
+        }
+        finally
+        {
+            _failing.Forget();
+        }
+    }
+
+    private void NoteFailedCall(string call, string description)
+    {
+        Count("failed " + call);
+        Note(description);
+    }
+
+    private void Step(int choice)
+    {
+        switch (choice)
         {
             case < 40:
                 Do("append", log => log.Append());
@@ -286,6 +378,11 @@ internal sealed class LogFuzz
         Disk.CapacityBytes = long.MaxValue;
         while (!TryStart())
             Count("crash in recovery");
+        VerifyRecovered();
+    }
+
+    private void VerifyRecovered()
+    {
         Array.ForEach(_logs, log => log.VerifyRecovered());
         Assert.DoesNotContain(_logger.Of(LogLevel.Error), line => line.Contains("may lack", StringComparison.Ordinal));
         _logger.Clear();

@@ -44,18 +44,36 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
         Assert.NotEqual(0, savingStepsCount);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(10)]
+    public async Task So_do_those_in_which_calls_of_every_kind_fail(long flushMessages)
+    {
+        int operations = Setting("FASTLOG_FUZZ_OPERATIONS", 240_000) / Histories / 4;
+        HashSet<string> seen = [];
+        for (int seed = TestSeed.Value; seed < TestSeed.Value + SeedsCount; seed++)
+            seen.UnionWith((await Run(seed, operations, flushMessages, failsCalls: true)).Counts.Keys);
+
+        // Which of the rarest kinds fail depends on the seed.
+        string[] common = ["stat", "open", "readdir", "rename", "unlink", "ftruncate", "fsync", "pread", "pwrite"];
+        Assert.All(common, call => Assert.Contains("failed " + call, seen));
+        Assert.Contains("stopped by a failed call", seen);
+        Assert.Contains("undone after a failed call", seen);
+    }
+
     [Fact]
     public Task A_crash_inside_a_write_that_a_full_disk_refuses_leaves_no_batch() => Run(36454908, 10_000);
 
     [Fact]
     public Task A_torn_base_offset_behind_a_gap_is_cut_off_and_puts_nothing_in_doubt() => Run(8, 10_000);
 
-    private async Task<LogFuzz> Run(int seed, int operations, long flushMessages = 1, bool isPlanned = false)
+    private async Task<LogFuzz> Run(
+        int seed, int operations, long flushMessages = 1, bool isPlanned = false, bool failsCalls = false)
     {
         LogFuzz fuzz = new(seed, flushMessages, isPlanned);
         try
         {
-            await fuzz.Run(operations);
+            await (failsCalls ? fuzz.RunWithFailingCalls(operations) : fuzz.Run(operations));
             return fuzz;
         }
         catch (Exception failure)

@@ -71,6 +71,9 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
     /// <summary>Whether the disk says that it synced and did not: no disk does, and no test must miss it.</summary>
     public bool SkipsSync { get; set; }
 
+    /// <summary>Whether a sync of the whole file system does nothing, as with FUSE.</summary>
+    public bool IgnoresSyncAll { get; init; }
+
     /// <summary>Steps that change the disk until the machine stops; -1 for never.</summary>
     public int StepsToCrash { get; set; } = -1;
 
@@ -230,9 +233,14 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
         lock (Gate)
         {
             Step("syncfs", path);
-            Folder(path, "syncfs").SyncAll();
+            if (!IgnoresSyncAll)
+            {
+                Folder(path, "syncfs").SyncAll();
+            }
         }
     }
+
+    bool IFileSystem.CanSyncAll(string path) => !IgnoresSyncAll;
 
     public DiskSpace SpaceOf(string path)
     {

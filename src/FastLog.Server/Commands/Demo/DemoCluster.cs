@@ -167,7 +167,8 @@ internal sealed class DemoCluster : IAsyncDisposable
     /// <summary>The id of the cluster that an earlier demo has left in a directory, or null.</summary>
     private static string? FindClusterId(string directory, int count)
     {
-        var there = Directory.Exists(directory) ? Directory.GetDirectories(directory, "node-*").Length : 0;
+        var files = new PosixFileSystem();
+        var there = files.DirectoryExists(directory) ? Directory.GetDirectories(directory, "node-*").Length : 0;
         if (there > 0 && there != count)
         {
             throw new IOException(
@@ -176,7 +177,7 @@ internal sealed class DemoCluster : IAsyncDisposable
         }
 
         var data = Path.Combine(HomeOf(directory, 1), "data");
-        return there > 0 && Directory.Exists(data) ? MetaProperties.Read(new PosixFileSystem(), data)?.ClusterId : null;
+        return there > 0 && files.DirectoryExists(data) ? MetaProperties.Read(files, data)?.ClusterId : null;
     }
 
     private void StartNode(int id, string directory, string[] settings)

@@ -1,4 +1,5 @@
 using FastLog.Server.Commands.Output;
+using FastLog.Storage;
 
 namespace FastLog.Server.Commands.Profiles;
 
@@ -48,7 +49,8 @@ internal sealed class ProfileStore(Func<string, string?> environment)
     }
 
     /// <summary>Reads a profile, or begins an empty one.</summary>
-    public Profile ReadOrCreate(string name) => File.Exists(PathOf(name)) ? Read(name) : new(name, PathOf(name), []);
+    public Profile ReadOrCreate(string name) =>
+        new PosixFileSystem().FileExists(PathOf(name)) ? Read(name) : new(name, PathOf(name), []);
 
     /// <summary>Writes a profile.</summary>
     public void Write(Profile profile) => Replace(

@@ -18,11 +18,13 @@ internal static class FirstFormat
     /// <exception cref="IOException">The disk fails.</exception>
     public static void Apply(BrokerConfig config, FirstStart first)
     {
+        var files = new PosixFileSystem();
+
         // Only controllers write a cluster's first records. A node with an identity has had its first start.
         if (first is { InitialControllers: null, ScramUsers.Count: 0 } || !config.IsController
             || (config.ClusterId is null && !config.Quorum.IsOfOne)
-            || config.LogDirs.Append(config.MetadataLog.Directory)
-                .Any(directory => File.Exists(Path.Combine(directory, "meta.properties"))))
+            || config.LogDirs.Prepend(config.MetadataLog.Directory)
+                .Any(directory => files.FileExists(Path.Combine(directory, "meta.properties"))))
         {
             return;
         }
@@ -39,7 +41,7 @@ internal static class FirstFormat
             Controllers = voters == InitialVoters.Listed ? ControllersIn(first.InitialControllers!) : [],
             ScramUsers = [.. first.ScramUsers.Select(Hashed)],
         };
-        StorageFormatter.Format(format, new PosixFileSystem(), TimeProvider.System);
+        StorageFormatter.Format(format, files, TimeProvider.System);
     }
 
     private static IReadOnlyList<InitialController> ControllersIn(string list)

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using FastLog.Security.Tls;
+using FastLog.Storage;
 
 namespace FastLog.Server.Commands.Tls;
 
@@ -59,7 +60,7 @@ internal sealed class DevelopmentFiles(string folder)
     private CertificateAuthority OpenAuthority(DateTimeOffset end)
     {
         var path = PathOf("ca-key.pem");
-        if (File.Exists(path))
+        if (new PosixFileSystem().FileExists(path))
         {
             try
             {

@@ -17,7 +17,7 @@ public class HostFiles
     /// <summary>Renames a directory, or a file in the place of another.</summary>
     public virtual void Move(string source, string destination) => Insist(() =>
     {
-        if (Directory.Exists(source))
+        if (FileStatus.IsDirectory(source))
         {
             Directory.Move(source, destination);
         }
@@ -30,7 +30,7 @@ public class HostFiles
     /// <summary>Removes a file, or a directory with all it holds.</summary>
     public virtual void Delete(string path) => Insist(() =>
     {
-        if (Directory.Exists(path))
+        if (FileStatus.IsDirectory(path))
         {
             Directory.Delete(path, recursive: true);
         }

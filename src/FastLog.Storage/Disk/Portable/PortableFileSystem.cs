@@ -37,7 +37,7 @@ public sealed class PortableFileSystem(string asideDirectory, HostFiles host) : 
     });
 
     /// <inheritdoc/>
-    public bool FileExists(string path) => Run("stat", path, File.Exists);
+    public bool FileExists(string path) => Run("stat", path, FileStatus.IsFile);
 
     /// <inheritdoc/>
     public long FileLength(string path) => Run("stat", path, full => new FileInfo(full).Length);
@@ -47,7 +47,7 @@ public sealed class PortableFileSystem(string asideDirectory, HostFiles host) : 
         Run("stat", path, full => new DateTimeOffset(File.GetLastWriteTimeUtc(full)).ToUnixTimeMilliseconds());
 
     /// <inheritdoc/>
-    public bool DirectoryExists(string path) => Run("stat", path, Directory.Exists);
+    public bool DirectoryExists(string path) => Run("stat", path, FileStatus.IsDirectory);
 
     /// <inheritdoc/>
     public void CreateDirectory(string path) => Run("mkdir", path, Directory.CreateDirectory);
@@ -64,7 +64,7 @@ public sealed class PortableFileSystem(string asideDirectory, HostFiles host) : 
             return true;
         }
 
-        var replaced = isFile && File.Exists(to) && OpenAt(to).Count > 0 ? SetAside(to) : null;
+        var replaced = isFile && FileStatus.IsFile(to) && OpenAt(to).Count > 0 ? SetAside(to) : null;
         try
         {
             Move(from, to);
@@ -79,10 +79,11 @@ public sealed class PortableFileSystem(string asideDirectory, HostFiles host) : 
     });
 
     /// <inheritdoc/>
-    public void DeleteFile(string path) => Run("unlink", path, full => File.Exists(full) && Delete(full));
+    public void DeleteFile(string path) => Run("unlink", path, full => FileStatus.IsFile(full) && Delete(full));
 
     /// <inheritdoc/>
-    public void DeleteDirectory(string path) => Run("rmdir", path, full => Directory.Exists(full) && Delete(full));
+    public void DeleteDirectory(string path) =>
+        Run("rmdir", path, full => FileStatus.IsDirectory(full) && Delete(full));
 
     /// <inheritdoc/>
     public void DeleteDirectoryIfEmpty(string path) => HostFiles.DeleteIfEmpty(path);
