@@ -41,7 +41,7 @@ internal sealed class NodeMaintenance(
         InMemory(given.ProducerIdExpirationCheckIntervalMs, () => ExpireProducers(config().ProducerIdExpirationMs));
         OnDisks(ShortPeriodMs, directory => directory.WriteBehind(), kind: DiskClass.WriteOut);
         OnDisks(ShortPeriodMs, LookAtSpace);
-        OnDisks(ShortPeriodMs, CheckSegmentEnds);
+        OnDisks(ShortPeriodMs, LookAtSegments);
         OnDisks(given.RecoveryPointCheckpointIntervalMs, directory => directory.CheckpointRecoveryPoints());
         OnDisks(given.HighWatermarkCheckpointIntervalMs, CheckpointHighWatermarks);
         OnDisks(IdleFilesPeriodMs, directory => directory.CloseIdleFiles());
@@ -110,8 +110,9 @@ internal sealed class NodeMaintenance(
 
     private void DeleteOldSegments(LogDirectory directory) => directory.DeleteOldSegments(HighWatermarksIn(directory));
 
-    private void CheckSegmentEnds(LogDirectory directory)
+    private void LookAtSegments(LogDirectory directory)
     {
+        directory.RollPlannedSegments();
         var checksLeft = SegmentEndsPerLookMax;
         foreach (var replica in ReplicasIn(directory))
         {

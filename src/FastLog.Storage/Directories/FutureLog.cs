@@ -324,6 +324,11 @@ public sealed class FutureLog
 
         public void Halt(Exception failure) => directory.Halt(failure);
 
+        // Only the move's own work may touch the copy, so its appends roll it.
+        public void RollLater(LogRolls log, long atMs)
+        {
+        }
+
         public void ForgetJournaled(LogCommits log)
         {
         }

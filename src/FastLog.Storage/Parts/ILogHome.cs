@@ -23,6 +23,9 @@ internal interface ILogHome
     /// </summary>
     void Halt(Exception failure);
 
+    /// <summary>A log's active segment is to be rolled at a time, beside the appends. Any lock may be held.</summary>
+    void RollLater(LogRolls log, long atMs);
+
     /// <summary>
     /// Returns once a crash cannot bring back from the commit journal what was appended up to now; what the journal
     /// vouched for is in the log's own files then. Called under the log's lock, after a cut was counted.

@@ -7,6 +7,11 @@ namespace FastLog.Storage;
 /// <summary>Starts a log's new segments.</summary>
 internal sealed class LogRolls(SegmentSet set, LogCommits commits, LogProducers producers, LogGathering gathering)
 {
+    private const long NoOffset = -1;
+
+    // The base offset of the segment for which a roll by age is planned.
+    private long _plannedOffset = NoOffset;
+
     /// <summary>
     /// Whether a busy log would make the append of batches wait for a roll, which syncs. It only tells which thread
     /// should append, so it may be wrong. It takes no lock.
@@ -25,6 +30,22 @@ internal sealed class LogRolls(SegmentSet set, LogCommits commits, LogProducers 
         if (set.Segments[^1].SizeInBytes > 0)
             RollAt(set.LogEndOffset, set.Config);
     });
+
+    /// <summary>Does a roll by age that was put off, unless the segment has rolled or the log has moved.</summary>
+    /// <inheritdoc cref="Roll" path="/exception"/>
+    public void RollPlanned(ILogHome home)
+    {
+        // If this fails, the next append plans the roll again.
+        var plannedOffset = Interlocked.Exchange(ref _plannedOffset, NoOffset);
+        if (set.Home != home || set.Segments[^1].BaseOffset != plannedOffset)
+            return;
+        set.Store.Space.RequireReserve();
+        set.RunLocked(() =>
+        {
+            if (set.Segments[^1] is { SizeInBytes: > 0 } active && active.BaseOffset == plannedOffset)
+                RollAt(set.LogEndOffset, set.Config);
+        });
+    }
 
     // When the disk has no space for a new segment, the older ones go now and the active one in the next round.
     public bool TryRollAway()
@@ -53,6 +74,12 @@ internal sealed class LogRolls(SegmentSet set, LogCommits commits, LogProducers 
             if (DiskAccess.IsMemoryOnly)
                 return null;
             RollAt(firstOffset, config);
+        }
+        else if (active.BaseOffset != Volatile.Read(ref _plannedOffset)
+            && rule.PlannedRollMs(active, set.Partition, config) is { } atMs)
+        {
+            Volatile.Write(ref _plannedOffset, active.BaseOffset);
+            set.Home.RollLater(this, atMs);
         }
         if (set.Segments[^1].SizeInBytes == 0)
             set.Segments[^1].FirstAppendMs = rule.NowMs;

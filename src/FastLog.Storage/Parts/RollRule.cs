@@ -11,6 +11,11 @@ internal readonly record struct RollRule(long SizeInBytes, long LastOffset, long
     private const int SegmentBytesMin = 1024 * 1024;
     private const int EarlyBytesMax = 16 * 1024 * 1024;
 
+    /// <summary>Whoever sets a lower age counts on it, and the slack would be too short to spread anything.</summary>
+    private const long SpreadAgeMsMin = 10 * 60 * 1000;
+    private const long DelayMsMax = 10 * 60 * 1000;
+    private const int SlacksPerAge = 10;
+
     /// <summary>
     /// The size that a segment may reach. Partitions that fill at the same rate would all roll at once, and their syncs
     /// would hold up every commit. So each segment ends a little before segment.bytes, by an amount of its own.
@@ -26,15 +31,43 @@ internal readonly record struct RollRule(long SizeInBytes, long LastOffset, long
             && (active.Index.IsFull(config.SegmentIndexBytes) || active.TimeIndex.IsFull(config.SegmentIndexBytes)));
 
     /// <summary>The usual reasons, which take neither a lock nor a file to tell.</summary>
-    public bool IsFullOrOld(LogSegment active, TopicPartition partition, LogConfig config)
+    public bool IsFullOrOld(LogSegment active, TopicPartition partition, LogConfig config) =>
+        active.SizeInBytes > 0
+        && (IsFull(active, partition, config.SegmentBytes) || RestMs(active, partition, config) < 0);
+
+    /// <summary>
+    /// When to roll a segment that is old enough, but may still take the batches; null while it is young. Partitions of
+    /// the same age would all roll within one round of appends, and their syncs would hold up every other log. So each
+    /// gets a time of its own, and rolls beside the appends.
+    /// </summary>
+    public long? PlannedRollMs(LogSegment active, TopicPartition partition, LogConfig config) =>
+        SlackMs(partition, config) is > 0 and var slackMs
+        && active.SizeInBytes > 0
+        && RestMs(active, partition, config) < slackMs
+            ? NowMs + Jitter(partition, active, Math.Min(slackMs / 2, DelayMsMax))
+            : null;
+
+    // The span of record time in which a roll by age may wait.
+    private static long SlackMs(TopicPartition partition, LogConfig config) =>
+        config.RollMs < SpreadAgeMsMin || partition.IsMetadata ? 0 : config.RollMs / SlacksPerAge;
+
+    // The slack follows segment.ms. But tiering and max.compaction.lag.ms promise an age, so it lies before theirs.
+    private static long AgeMsMax(TopicPartition partition, LogConfig config)
     {
-        // Counted in record time, so that replaying old data makes segments of the same span.
+        var lateMs = config.IsTiered ? 0 : SlackMs(partition, config);
+        var promisedMs = config.IsCompacted ? config.MaxCompactionLagMs : long.MaxValue;
+        return Math.Min(config.SegmentMs, promisedMs - lateMs) + lateMs;
+    }
+
+    // How much older the segment may get. Counted in record time, so that replaying old data makes segments of the
+    // same span, and no segment keeps records from retention for longer than that.
+    private long RestMs(LogSegment active, TopicPartition partition, LogConfig config)
+    {
         var ageMs = active.FirstTimestampMs >= 0 && MaxTimestampMs >= 0
             ? MaxTimestampMs - active.FirstTimestampMs
             : NowMs - active.CreatedMs;
-        return active.SizeInBytes > 0
-            && (IsFull(active, partition, config.SegmentBytes)
-                || ageMs > config.RollMs - Jitter(partition, active, Math.Min(config.SegmentJitterMs, config.RollMs)));
+        var jitterMs = Jitter(partition, active, Math.Min(config.SegmentJitterMs, config.RollMs));
+        return AgeMsMax(partition, config) - jitterMs - Math.Max(ageMs, 0);
     }
 
     // The first comparison spares most appends the hash.
