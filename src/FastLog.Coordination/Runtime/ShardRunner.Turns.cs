@@ -14,12 +14,15 @@ public sealed partial class ShardRunner<TShard>
     private Turn? _appending;
     private bool _isInTurn;
 
+    // The last append that waited for the disk. It may reach the log although its turn was given up.
+    private Task _lastAppend = Task.CompletedTask;
+
     private Turn NewTurn() =>
         new(_options.Clock.NowMs, _shard.TakeView()) { WallMs = _options.Clock.WallMs, LeaderEpoch = _log.LeaderEpoch };
 
     private Ready RunTurn(Action<TShard, Turn> decide, Action<ErrorCode>? refuse)
     {
-        var ready = RunGuarded(NewTurn(), decide, static (runner, turn, decision) =>
+        var ready = RunGuarded(turn: null, decide, static (runner, turn, decision) =>
         {
             decision(runner._shard, turn);
             return runner.Complete(turn);
@@ -40,23 +43,22 @@ public sealed partial class ShardRunner<TShard>
         return RunGuarded(turn, appended, static (runner, ended, outcome) => runner.Conclude(ended, outcome));
     }
 
-    private Ready RunGuarded<TState>(Turn turn, TState state, Func<ShardRunner<TShard>, Turn, TState, Ready> step)
+    private Ready RunGuarded<TState>(Turn? turn, TState state, Func<ShardRunner<TShard>, Turn, TState, Ready> step)
     {
         _isInTurn = true;
-#pragma warning disable CA1031 // A bug that one request meets must end neither the process nor the coordinator.
+#pragma warning disable CA1031 // A bug that one request meets must end neither the process nor other shards.
         try
         {
-            return step(this, turn, state);
+            return step(this, turn ??= NewTurn(), state);
         }
         catch (Exception e)
         {
-            _options.Logger.LogError(
-                e,
-                "{Log}: the coordinator hit an unexpected error in a request or a timer; "
-                + "clients that wait for it get UNKNOWN_SERVER_ERROR",
-                _log);
+            _appending = _appending == turn ? null : _appending;
+            Abandon(e);
+
             // Nobody else would answer those whom the turn was about to answer.
-            return new Ready(new TurnAnswers<TShard>(turn.Answers), ErrorCode.UnknownServerError, IsBroken: true);
+            var answers = turn is null ? null : new TurnAnswers<TShard>(turn.Answers);
+            return new Ready(answers, ErrorCode.UnknownServerError, IsBroken: true);
         }
 #pragma warning restore CA1031
         finally
@@ -64,6 +66,24 @@ public sealed partial class ShardRunner<TShard>
             _isInTurn = false;
             // Even when a bug ended the turn: other deadlines must not wait for the next request.
             SetTimer();
+        }
+    }
+
+    // A turn changes the state also without records, and the log may have a batch that the state lacks. Only loading
+    // the log again undoes all of that.
+    private void Abandon(Exception cause)
+    {
+        try
+        {
+            _options.Logger.LogError(
+                cause,
+                "{Log}: the coordinator hit an unexpected error in a request or a timer, and loads its state again; "
+                + "clients that wait for it get UNKNOWN_SERVER_ERROR or NOT_COORDINATOR",
+                _log);
+        }
+        finally
+        {
+            Fail(cause);
         }
     }
 
@@ -80,9 +100,10 @@ public sealed partial class ShardRunner<TShard>
             return Conclude(turn, append.Result);
         }
 
-        _appending = turn;
+        var appended = append.AsTask();
+        (_appending, _lastAppend) = (turn, appended);
         BeginWait();
-        new Resumption(this, append.AsTask()).Await();
+        new Resumption(this, turn, appended).Await();
         return default;
     }
 
@@ -100,31 +121,22 @@ public sealed partial class ShardRunner<TShard>
 
     private void Apply(Turn turn)
     {
-        try
+        var producerId = turn.Transaction?.ProducerId ?? -1;
+        for (var i = 0; i < turn.Records.Count; i++)
         {
-            var producerId = turn.Transaction?.ProducerId ?? -1;
-            for (var i = 0; i < turn.Records.Count; i++)
+            var record = turn.Records[i];
+            if (!record.IsApplied)
             {
-                var record = turn.Records[i];
-                if (!record.IsApplied)
-                {
-                    _shard.OnRecord(record, producerId);
-                }
+                _shard.OnRecord(record, producerId);
             }
-
-            if (turn.Marker is { } marker)
-            {
-                _shard.OnTransactionEnd(marker.ProducerId, marker.IsCommitted);
-            }
-
-            turn.CompleteAppend();
         }
-        catch (Exception e)
+
+        if (turn.Marker is { } marker)
         {
-            // The log says what the state does not, so this state answers nobody any more.
-            Fail(e);
-            throw;
+            _shard.OnTransactionEnd(marker.ProducerId, marker.IsCommitted);
         }
+
+        turn.CompleteAppend();
     }
 
     /// <returns>The log's error, or UNKNOWN_SERVER_ERROR for records that no log can take.</returns>
@@ -212,10 +224,11 @@ public sealed partial class ShardRunner<TShard>
     }
 
     /// <summary>Goes on after an append, once the thread that ended it holds no lock.</summary>
-    private sealed class Resumption(ShardRunner<TShard> runner, Task<(ErrorCode, long)> append) : IThreadPoolWorkItem
+    private sealed class Resumption(ShardRunner<TShard> runner, Turn turn, Task<(ErrorCode, long)> append)
+        : IThreadPoolWorkItem
     {
         public void Await() => append.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(() => FollowUp.Queue(this));
 
-        public void Execute() => runner.Resume(append.Result);
+        public void Execute() => runner.Resume(turn, append);
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using FastLog.Platform;
 using FastLog.Protocol;
 using Microsoft.Extensions.Logging;
@@ -81,12 +82,18 @@ public sealed partial class ShardRunner<TShard>
         return true;
     }
 
-    private void Resume((ErrorCode Error, long EndOffset) appended)
+    private void Resume(Turn turn, Task<(ErrorCode Error, long EndOffset)> append)
     {
         Ready ready;
         lock (_turns)
         {
-            ready = EndAppending(appended);
+            if (_appending == turn && append.Exception?.InnerException is { } failure)
+            {
+                // The log may have the batch or lack it.
+                Abandon(failure);
+            }
+
+            ready = _appending == turn ? EndAppending(append.Result) : default;
             QueueDeadlines();
         }
 
@@ -108,9 +115,9 @@ public sealed partial class ShardRunner<TShard>
 
                 // A failed log may have taken the batch that the state lacks.
                 var refusal = IsActive && _log.IsFailed ? ErrorCode.NotCoordinator : _refusal;
-                if (refusal == ErrorCode.None && first.Series?.MoveNext() == true)
+                if (refusal == ErrorCode.None && first.Series is { } series && TakeNext(series) is { } next)
                 {
-                    ready = RunTurn(first.Series.Current, first.Refuse);
+                    ready = RunTurn(next, first.Refuse);
                 }
                 else
                 {
@@ -126,6 +133,21 @@ public sealed partial class ShardRunner<TShard>
         }
 
         NodeEnvironment.Current.Queue(static runner => runner.RunWaiting(), this);
+    }
+
+    // A series ends with its exception, and may take a deadline with it. So that counts as a turn that breaks.
+    private static Action<TShard, Turn>? TakeNext(IEnumerator<Action<TShard, Turn>> series)
+    {
+#pragma warning disable CA1031 // The turn throws it again.
+        try
+        {
+            return series.MoveNext() ? series.Current : null;
+        }
+        catch (Exception e)
+        {
+            return (_, _) => ExceptionDispatchInfo.Throw(e);
+        }
+#pragma warning restore CA1031
     }
 
     // The thread serves other requests too, and the turns that wait depend on it.

@@ -164,24 +164,34 @@ public sealed partial class ShardRunner<TShard> : IDisposable
     }
 
     /// <summary>Loads the log into an empty shard: the one that failed holds a part of it.</summary>
-    internal Task LoadAgainAsync(TShard empty, CancellationToken cancellation)
+    internal async Task LoadAgainAsync(TShard empty, CancellationToken cancellation)
     {
+        await _lastAppend.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (_turns)
         {
             _shard = empty;
         }
 
-        return LoadAsync(cancellation);
+        await LoadAsync(cancellation).ConfigureAwait(false);
     }
 
     private void Fail(Exception cause)
     {
         lock (_turns)
         {
-            if (!_isEnded)
+            if (_isEnded)
             {
-                _retry.Report(cause.Message, cause);
+                return;
+            }
+
+            try
+            {
                 _retry.Schedule();
+                _retry.Report(cause.Message, cause);
+            }
+            finally
+            {
+                // Even when the heap has no room for the report.
                 StopServing(ErrorCode.NotCoordinator);
             }
         }
@@ -198,9 +208,7 @@ public sealed partial class ShardRunner<TShard> : IDisposable
             EndWait();
             if (wasActive)
             {
-                var turn = NewTurn();
-                _shard.OnUnloaded(turn, error);
-                unloaded = new Ready(new TurnAnswers<TShard>(turn.Answers), ErrorCode.None);
+                unloaded = DismissWaiting(error);
             }
         }
 
@@ -209,11 +217,28 @@ public sealed partial class ShardRunner<TShard> : IDisposable
         RunWaiting();
     }
 
+    private Ready DismissWaiting(ErrorCode error)
+    {
+        Turn? turn = null;
+#pragma warning disable CA1031 // A state that is half changed may fail here too, and is dropped either way.
+        try
+        {
+            _shard.OnUnloaded(turn = NewTurn(), error);
+        }
+        catch (Exception e)
+        {
+            _options.Logger.LogError(e, "{Log}: the coordinator could not answer all clients that wait for it", _log);
+        }
+#pragma warning restore CA1031
+
+        return turn is null ? default : new Ready(new TurnAnswers<TShard>(turn.Answers), ErrorCode.None);
+    }
+
     private IEnumerable<Action<TShard, Turn>> FirstTurns()
     {
         foreach (var id in _shard.AllIds())
         {
-            yield return (_, turn) => TakeUp(turn, id);
+            yield return (shard, turn) => shard.OnLoaded(turn, id);
         }
 
         // Before any request is taken: what was decided meanwhile for all ids must hold for whoever asks first.
@@ -221,19 +246,6 @@ public sealed partial class ShardRunner<TShard> : IDisposable
         foreach (var decide in Interlocked.Exchange(ref _whenLoaded, []).SelectMany(TurnsForAll))
         {
             yield return decide;
-        }
-    }
-
-    private void TakeUp(Turn turn, string id)
-    {
-        try
-        {
-            _shard.OnLoaded(turn, id);
-        }
-        catch (Exception e)
-        {
-            Fail(e);
-            throw;
         }
     }
 

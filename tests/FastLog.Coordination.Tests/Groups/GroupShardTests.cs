@@ -181,23 +181,13 @@ public sealed class GroupShardTests
     }
 
     [Fact]
-    public void A_turn_that_throws_is_told_and_leaves_others_alone()
+    public void A_turn_that_throws_is_told_and_its_state_is_served_no_more()
     {
         using var bench = new GroupBench();
         var refusals = new List<ErrorCode>();
-        var ran = 0;
         bench.Runner.Run((_, _) => throw new InvalidOperationException("a bug"), refusals.Add);
         Assert.Equal([ErrorCode.UnknownServerError], refusals);
-        Assert.Equal(ErrorCode.None, bench.Commit());
-
-        bench.Commit("h");
-        bench.Runner.RunForAll((_, _, id) =>
-        {
-            ran++;
-            throw new InvalidOperationException($"a bug of {id}");
-        });
-        Assert.Equal(2, ran);
-        Assert.Equal(1, bench.Fetch().CommittedOffset);
+        Assert.Equal(ErrorCode.NotCoordinator, bench.Commit());
     }
 
     [Fact]

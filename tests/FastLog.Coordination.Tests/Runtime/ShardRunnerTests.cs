@@ -1,6 +1,7 @@
 using FastLog.Coordination.Runtime;
 using FastLog.Coordination.Tests.Simulation;
 using FastLog.Protocol;
+using FastLog.Protocol.Messages;
 using FastLog.Records;
 using FastLog.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -266,6 +267,55 @@ public sealed class ShardRunnerTests : IDisposable
             _ => { }));
 
         Assert.Equal((2, ErrorCode.None), Assert.Single(Flushed(Add("a"))));
+    }
+
+    [Theory]
+    [InlineData("turn")]
+    [InlineData("series")]
+    [InlineData("append")]
+    [InlineData("late append")]
+    public async Task What_an_exception_has_left_half_done_is_undone_by_a_new_load(string place)
+    {
+        Flushed(Add("a"));
+        var (watched, thawed) = (Watch(), new TaskCompletionSource());
+        List<ErrorCode> refusals = [];
+        if (place == "turn")
+        {
+            _runner.Run((shard, _) => Break(shard), refusals.Add);
+        }
+        else if (place == "series")
+        {
+            _runner.RunSeries(Enumerable.Range(0, 1).Select(Action<CounterShard, Turn> (_) => throw Full()), null);
+        }
+        else
+        {
+            _log.NextRefusal = () => throw Full();
+            _log.Thawed = place == "append" ? _log.Thawed : thawed.Task;
+            Add("a");
+            thawed.SetResult();
+        }
+
+        await Wait.UntilAsync(() => !_runner.IsActive);
+        Assert.Empty(IdsOf(_runner));
+        Assert.Equal(ErrorCode.NotCoordinator, Assert.Single(watched).Error);
+        Assert.Equal(place == "turn" ? [ErrorCode.UnknownServerError] : [], refusals);
+        Assert.Equal(ErrorCode.NotCoordinator, Assert.Single(Add("a")).Error);
+
+        _log.NextRefusal = static () => ErrorCode.None;
+        await _runner.LoadAgainAsync(new CounterShard(() => _countMax), CancellationToken.None);
+
+        var counts = new List<long>();
+        _runner.Look(shard => counts.AddRange(shard.AllIds().Select(shard.CountOf)));
+        Assert.Equal([1], counts);
+
+        static Exception Full() => new InsufficientMemoryException();
+
+        static void Break(CounterShard shard)
+        {
+            var key = new TransactionLogKey { TransactionalId = "never written" };
+            shard.OnRecord(CoordinatorRecord.Of(key, new TransactionLogValue { ProducerId = 5 }), producerId: -1);
+            throw Full();
+        }
     }
 
     private static string[] IdsOf(ShardRunner<CounterShard> runner)
