@@ -69,14 +69,28 @@ internal static class MachineChecks
                     Name,
                     reason,
                     "Mount a volume at this directory: otherwise the data is deleted with the container."),
-            "nfs" or "nfs4" or "cifs" or "9p" => HealthCheck.Warning(
+            "nfs" or "nfs4" or "cifs" or "smb3" or "9p" or "ceph" or "lustre" => HealthCheck.Warning(
                 Name, reason, "Use a local ext4 or XFS: a network outage would take the directory offline."),
             _ when mount.Options.Any(option => option is "nobarrier" or "barrier=0") => HealthCheck.Warning(
                 Name,
                 $"{reason} without write barriers",
                 "Mount the file system with write barriers: otherwise a power failure can lose acknowledged records "
                 + "that are in the drive's cache."),
-            _ => HealthCheck.Ok(Name, reason),
+            "ext4" or "xfs" => HealthCheck.Ok(Name, reason),
+            "btrfs" or "zfs" => HealthCheck.Warning(
+                Name,
+                reason,
+                "Use ext4 or XFS: this file system copies on write, so each commit costs more writes, the broker "
+                + "cannot buffer appends, and 'cluster capacity' finds no device."),
+            "virtiofs" or "fuse" or "fuseblk" or ['f', 'u', 's', 'e', '.', ..] => HealthCheck.Warning(
+                Name,
+                reason,
+                "Use a local ext4 or XFS: another program serves this file system, and a power failure loses "
+                + "acknowledged records if that program ignores syncs."),
+            _ => HealthCheck.Warning(
+                Name,
+                reason,
+                "Use ext4 or XFS: FastLog is not tested on this file system, and writes to it more slowly."),
         };
     }
 

@@ -67,6 +67,11 @@ public sealed class DoctorTests
     [Theory]
     [InlineData("ext4", "rw", HealthStatus.Ok)]
     [InlineData("ext4", "nobarrier", HealthStatus.Warning)]
+    [InlineData("xfs", "rw", HealthStatus.Ok)]
+    [InlineData("btrfs", "rw", HealthStatus.Warning)]
+    [InlineData("zfs", "rw", HealthStatus.Warning)]
+    [InlineData("fuse.s3fs", "rw", HealthStatus.Warning)]
+    [InlineData("f2fs", "rw", HealthStatus.Warning)]
     [InlineData("overlay", "rw", HealthStatus.Warning)]
     [InlineData("tmpfs", "rw", HealthStatus.Failed)]
     public void File_systems_that_lose_data_are_found(string type, string option, HealthStatus status) =>
