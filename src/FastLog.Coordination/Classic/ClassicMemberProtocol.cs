@@ -5,6 +5,10 @@ namespace FastLog.Coordination;
 /// <param name="Metadata">What the member says to it: for consumers a version and a subscription.</param>
 public readonly record struct ClassicMemberProtocol(string Name, ReadOnlyMemory<byte> Metadata)
 {
+    /// <summary>The first protocol of each name. A name that is repeated would count as another supporter.</summary>
+    internal static ClassicMemberProtocol[] Distinct(IEnumerable<ClassicMemberProtocol> protocols) =>
+        [.. protocols.DistinctBy(static protocol => protocol.Name, StringComparer.Ordinal)];
+
     /// <summary>Whether both lists say the same in the same order, byte by byte.</summary>
     internal static bool AreSame(IReadOnlyList<ClassicMemberProtocol> some, IReadOnlyList<ClassicMemberProtocol> others)
     {

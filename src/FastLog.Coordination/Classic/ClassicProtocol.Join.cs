@@ -263,26 +263,12 @@ public sealed partial class ClassicProtocol
 
         public Action<JoinGroupResponse> Reply { get; } = reply;
 
-        public List<ClassicMemberProtocol> Protocols { get; } = Distinct(request);
+        public IReadOnlyList<ClassicMemberProtocol> Protocols { get; } = ClassicMemberProtocol.Distinct(
+            request.Protocols.Select(static protocol => new ClassicMemberProtocol(protocol.Name, protocol.Metadata)));
 
         public void Refuse(ErrorCode error, string memberId) =>
             Turn.Answer(Reply, RefusedJoin(error, memberId, Origin.ApiVersion));
 
         public Waiting<JoinGroupResponse> ToWaiting() => new(Reply, Origin.ApiVersion);
-
-        private static List<ClassicMemberProtocol> Distinct(JoinGroupRequest request)
-        {
-            var names = new HashSet<string>(StringComparer.Ordinal);
-            var protocols = new List<ClassicMemberProtocol>(request.Protocols.Count);
-            foreach (var protocol in request.Protocols)
-            {
-                if (names.Add(protocol.Name))
-                {
-                    protocols.Add(new ClassicMemberProtocol(protocol.Name, protocol.Metadata));
-                }
-            }
-
-            return protocols;
-        }
     }
 }

@@ -189,7 +189,8 @@ public sealed partial class ConsumerProtocol
             RebalanceTimeoutMs = RebalanceTimeoutMsOf(request),
             Classic = new ClassicMembership(
                 request.SessionTimeoutMs,
-                [.. request.Protocols.Select(static told => new ClassicMemberProtocol(told.Name, told.Metadata.ToArray()))]),
+                ClassicMemberProtocol.Distinct(request.Protocols.Select(
+                    static told => new ClassicMemberProtocol(told.Name, told.Metadata.ToArray())))),
         };
 
     private static int RebalanceTimeoutMsOf(JoinGroupRequest request) =>

@@ -60,7 +60,9 @@ internal static class EmbeddedProtocol
             }
         }
 
-        var version = VersionPrefixed.ReadVersion(member.Protocols[0].Metadata.Span);
+        // An upgrade checks only the subscription of the group's protocol, which need not be the member's first.
+        var subscription = member.Protocols[0].Metadata.Span;
+        var version = subscription.Length < sizeof(short) ? (short)0 : VersionPrefixed.ReadVersion(subscription);
         return VersionPrefixed.ToArray(assignment, short.Clamp(version, 0, VersionMax));
     }
 

@@ -38,7 +38,8 @@ internal static class StoredMember
 
     private static ClassicMembership ReadClassic(ConsumerGroupMemberMetadataValue.ClassicMember classic) => new(
         classic.SessionTimeoutMs,
-        [.. classic.SupportedProtocols.Select(told => new ClassicMemberProtocol(told.Name, told.Metadata.ToArray()))]);
+        ClassicMemberProtocol.Distinct(
+            classic.SupportedProtocols.Select(told => new ClassicMemberProtocol(told.Name, told.Metadata.ToArray()))));
 
     private static ConsumerGroupMemberMetadataValue.ClassicMember WriteClassic(ClassicMembership classic)
     {

@@ -12,6 +12,7 @@ internal sealed class LoadRetry(ICoordinatorLog log, ShardRunnerOptions options,
 
     private volatile string? _problem;
     private int _pauseMs = PauseMsMin;
+    private long? _loadedMs;
     private ITimer? _timer;
 
     /// <summary>Null unless a load has failed or is held up, and none has succeeded since.</summary>
@@ -36,6 +37,9 @@ internal sealed class LoadRetry(ICoordinatorLog log, ShardRunnerOptions options,
 
     public void Schedule()
     {
+        // A shard that has served for a while is loaded again soon, however often it has failed before.
+        _pauseMs = options.Clock.NowMs - _loadedMs > PauseMsMax ? PauseMsMin : _pauseMs;
+        _loadedMs = null;
         _timer ??= options.Time.CreateTimer(_ => load(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _timer.Change(TimeSpan.FromMilliseconds(_pauseMs), Timeout.InfiniteTimeSpan);
         _pauseMs = Math.Min(2 * _pauseMs, PauseMsMax);
@@ -43,6 +47,7 @@ internal sealed class LoadRetry(ICoordinatorLog log, ShardRunnerOptions options,
 
     public void OnLoaded()
     {
+        _loadedMs = options.Clock.NowMs;
         if (_problem is not null)
         {
             _problem = null;

@@ -14,7 +14,7 @@ public static class ShareStatePruning
         var unanswered = reply;
         runner.RunSeries(Turns(), _ => Answer(null));
 
-        // A turn that breaks does not end the series, so only the first answer counts.
+        // A turn that breaks is refused, and then the rest of the series is. Only the first answer counts.
         void Answer(long? offset) => Interlocked.Exchange(ref unanswered, static _ => { })(offset);
 
         IEnumerable<Action<ShareStateShard, Turn>> Turns()

@@ -1,3 +1,4 @@
+using System.Text;
 using FastLog.Coordination.Consumer;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -47,6 +48,9 @@ internal static class StreamsHeartbeatRules
         _ when HeartbeatRules.IsBlank(request.MemberId) => "MemberId can't be empty.",
         _ when HeartbeatRules.IsBlank(request.GroupId) => "GroupId can't be empty.",
         _ when HeartbeatRules.IsBlank(request.RackId) => "RackId can't be empty.",
+        // A host that was not UTF-8 has grown, and may not fit into the answers.
+        { UserEndpoint.Host: { } host } when Encoding.UTF8.GetByteCount(host) > short.MaxValue =>
+            "The host of UserEndpoint is too long.",
         { MemberEpoch: 0, RebalanceTimeoutMs: -1 } => "RebalanceTimeoutMs must be provided in first request.",
         { MemberEpoch: 0, ActiveTasks: not { Count: 0 } } => "ActiveTasks must be empty when (re-)joining.",
         { MemberEpoch: 0, StandbyTasks: not { Count: 0 } } => "StandbyTasks must be empty when (re-)joining.",

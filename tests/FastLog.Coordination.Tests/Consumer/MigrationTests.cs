@@ -173,6 +173,53 @@ public sealed class MigrationTests
         Assert.IsType<ClassicGroup>(_runner.Groups.Find("g"));
     }
 
+    [Fact]
+    public void A_member_that_names_a_protocol_twice_has_one_vote_when_the_group_goes_back()
+    {
+        _runner.Accept(Joining("m1", "a"));
+        foreach (var request in new[] { RequestWith("own", "own", "range"), Request("") })
+        {
+            var joined = _runner.Ask<JoinGroupResponse>(
+                (turn, reply) => _runner.Protocol.ClassicJoin(turn, Origin, request, reply));
+            Assert.Equal(ErrorCode.None, joined.ErrorCode);
+        }
+
+        _runner.Accept(Steady("m1", -1));
+
+        Assert.Equal("range", Assert.IsType<ClassicGroup>(_runner.Groups.Find("g")).ProtocolName);
+    }
+
+    [Fact]
+    public void A_member_whose_first_protocol_has_no_subscription_goes_there_and_back()
+    {
+        JoinGroupRequest[] requests = [RequestWith("own", "range"), Request("")];
+        requests[0].Protocols[0].Metadata = default;
+        foreach (var request in requests)
+        {
+            _runner.Run(turn => _runner.Classic.Join(turn, Origin with { ApiVersion = 3 }, request, _ => { }));
+        }
+
+        _runner.Advance(10_000);
+        _runner.Accept(Joining("m1", "a"));
+
+        _runner.Accept(Steady("m1", -1));
+
+        Assert.Equal(2, Assert.IsType<ClassicGroup>(_runner.Groups.Find("g")).Members.Count);
+    }
+
+    private static JoinGroupRequest RequestWith(params string[] protocolNames)
+    {
+        var request = Request("");
+        var subscription = request.Protocols[0].Metadata;
+        request.Protocols.Clear();
+        foreach (var name in protocolNames)
+        {
+            request.Protocols.Add(new() { Name = name, Metadata = subscription });
+        }
+
+        return request;
+    }
+
     private static JoinGroupRequest Request(string memberId, params int[] owned)
     {
         var subscription = new ConsumerProtocolSubscription();

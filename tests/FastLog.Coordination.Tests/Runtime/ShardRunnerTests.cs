@@ -318,6 +318,30 @@ public sealed class ShardRunnerTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(0, 1_000)]
+    [InlineData(60_000, 500)]
+    public async Task The_pause_before_a_new_load_grows_only_while_failures_follow_closely(int servedMs, int pauseMs)
+    {
+        var retriesCount = 0;
+        using var runner = new ShardRunner<CounterShard>(new CounterShard(() => _countMax), _log, Options)
+        {
+            OnRetryDue = _ => retriesCount++,
+        };
+        runner.Load(CancellationToken.None);
+        runner.Run((_, _) => throw new InvalidOperationException("a bug"), _ => { });
+        _time.Advance(500);
+        await runner.LoadAgainAsync(new CounterShard(() => _countMax), CancellationToken.None);
+        _time.Advance(servedMs);
+
+        runner.Run((_, _) => throw new InvalidOperationException("a bug"), _ => { });
+
+        _time.Advance(pauseMs - 1);
+        Assert.Equal(1, retriesCount);
+        _time.Advance(1);
+        Assert.Equal(2, retriesCount);
+    }
+
     private static string[] IdsOf(ShardRunner<CounterShard> runner)
     {
         string[] ids = [];

@@ -33,6 +33,17 @@ public sealed class StreamsHeartbeatTests : IDisposable
     }
 
     [Fact]
+    public void A_host_that_cannot_be_written_is_refused_and_the_shard_goes_on()
+    {
+        // Each byte that is not UTF-8 is read as a character of three bytes.
+        var request = Join("a");
+        request.UserEndpoint = new() { Host = new string('\uFFFD', 11_000), Port = 80 };
+
+        Assert.Equal(ErrorCode.InvalidRequest, _streams.Send(request).ErrorCode);
+        Assert.Equal(ErrorCode.None, _streams.Send(Join("b")).ErrorCode);
+    }
+
+    [Fact]
     public void The_group_holds_the_inputs_of_active_tasks_and_no_changelog()
     {
         _streams.Send(Join("a"));
