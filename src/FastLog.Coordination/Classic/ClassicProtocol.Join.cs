@@ -52,6 +52,10 @@ public sealed partial class ClassicProtocol
         {
             join.Refuse(ErrorCode.InconsistentGroupProtocol, "");
         }
+        else if (!context.Groups.HasRoomFor(turn, request.GroupId))
+        {
+            join.Refuse(LogErrors.NoRoom, "");
+        }
         else
         {
             JoinNewGroup(found, join);

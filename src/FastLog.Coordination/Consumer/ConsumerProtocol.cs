@@ -87,6 +87,7 @@ public sealed partial class ConsumerProtocol
         var refusal = !Context.Options.IsConsumerEnabled()
             ? new Refusal(ErrorCode.UnsupportedVersion, "The consumer group protocol is not enabled.")
             : HeartbeatRules.Check(request, origin.ApiVersion, _assignors);
+        refusal ??= Refusal.IfNoRoom(turn, Context.Groups, request.GroupId, request.MemberEpoch);
         refusal ??= request.MemberEpoch < 0
             ? Leave(turn, request, reply)
             : JoinOrStay(turn, origin, request, reply);

@@ -1,3 +1,4 @@
+using FastLog.Coordination.Runtime;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -25,6 +26,12 @@ internal sealed record Refusal(ErrorCode Error, string Message)
 
     public static Refusal Full(int membersMax, string kind = "consumer") => new(
         ErrorCode.GroupMaxSizeReached, $"The {kind} group has reached its maximum capacity of {membersMax} members.");
+
+    /// <summary>For a member that would make a group which the broker has no memory for; else null.</summary>
+    public static Refusal? IfNoRoom(Turn turn, GroupTable groups, string groupId, int memberEpoch) =>
+        memberEpoch != 0 || groups.HasRoomFor(turn, groupId)
+            ? null
+            : new(LogErrors.NoRoom, "The broker has no memory left for more groups of such names or of this client.");
 
     public static Refusal NotConsumerGroup(string groupId) =>
         new(ErrorCode.GroupIdNotFound, $"Group {groupId} is not a consumer group.");

@@ -1,3 +1,6 @@
+using FastLog.Coordination.Runtime;
+using FastLog.Platform.Memory;
+
 namespace FastLog.Coordination;
 
 /// <summary>The groups of a shard, by their ids.</summary>
@@ -8,6 +11,9 @@ public sealed class GroupTable
     /// <summary>Every group, in no particular order; not to be changed while it is walked.</summary>
     public IReadOnlyCollection<Group> All => _groups.Values;
 
+    /// <summary>What they take of the heap, without their members.</summary>
+    internal StateTally Tally { get; } = new();
+
     /// <summary>The group of that id, or null.</summary>
     /// <param name="id">A group's id.</param>
     public Group? Find(string id) => _groups.GetValueOrDefault(id);
@@ -17,6 +23,7 @@ public sealed class GroupTable
     public void Put(Group group)
     {
         ArgumentNullException.ThrowIfNull(group);
+        Tally.Add(group.Id, _groups.ContainsKey(group.Id) ? 0 : StateCosts.OfGroup(group.Id));
         _groups[group.Id] = group;
     }
 
@@ -28,6 +35,11 @@ public sealed class GroupTable
         if (_groups.TryGetValue(group.Id, out var found) && ReferenceEquals(found, group))
         {
             _groups.Remove(group.Id);
+            Tally.Add(group.Id, -StateCosts.OfGroup(group.Id));
         }
     }
+
+    /// <summary>Whether a group exists, or the turn's client may make it.</summary>
+    internal bool HasRoomFor(Turn turn, string id) =>
+        _groups.ContainsKey(id) || turn.TryKeep(StateKind.Groups, id, StateCosts.OfGroup(id));
 }

@@ -50,7 +50,8 @@ public sealed partial class OffsetProtocol
                 var entry = response.Topics[i].Partitions[j];
                 entry.ErrorCode = areById && known?.Id != topic.TopicId
                     ? ErrorCode.UnknownTopicId
-                    : CheckPartition(known, partition.PartitionIndex, partition.CommittedMetadata);
+                    : CheckPartition(
+                        turn, request.GroupId, known, partition.PartitionIndex, partition.CommittedMetadata);
                 if (entry.ErrorCode == ErrorCode.None)
                 {
                     var committed = new CommittedOffset(
@@ -84,7 +85,9 @@ public sealed partial class OffsetProtocol
     {
         if (context.Groups.Find(request.GroupId) is not { } group)
         {
-            return request.GenerationId <= NoGeneration ? ErrorCode.None : ErrorCode.GroupIdNotFound;
+            return request.GenerationId <= NoGeneration
+                ? CheckNewGroup(turn, request.GroupId)
+                : ErrorCode.GroupIdNotFound;
         }
 
         var who = new OffsetCommitter(request.MemberId, request.GroupInstanceId, request.GenerationId, ApiVersion: 0)

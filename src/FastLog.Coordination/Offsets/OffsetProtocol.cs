@@ -1,4 +1,5 @@
 using FastLog.Coordination.Runtime;
+using FastLog.Platform.Memory;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -47,7 +48,8 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
                 entry.PartitionIndex = partition.PartitionIndex;
                 entry.ErrorCode = isIdUnknown
                     ? ErrorCode.UnknownTopicId
-                    : CheckPartition(known, partition.PartitionIndex, partition.CommittedMetadata);
+                    : CheckPartition(
+                        turn, request.GroupId, known, partition.PartitionIndex, partition.CommittedMetadata);
                 if (entry.ErrorCode == ErrorCode.None)
                 {
                     var committed = new CommittedOffset(
@@ -183,18 +185,23 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
         }
 
         // An administrator, or a consumer that assigns partitions to itself, makes a group by committing to it.
-        return generation <= NoGeneration ? ErrorCode.None
+        return generation <= NoGeneration ? CheckNewGroup(turn, request.GroupId)
             : origin.ApiVersion >= FirstVersionOfGroupErrors ? ErrorCode.GroupIdNotFound
             : ErrorCode.IllegalGeneration;
     }
 
+    private ErrorCode CheckNewGroup(Turn turn, string groupId) =>
+        context.Groups.HasRoomFor(turn, groupId) ? ErrorCode.None : LogErrors.NoRoom;
+
     private static bool Exists(GroupTopic? topic, int index) => index >= 0 && index < topic?.PartitionsCount;
 
     // Kafka counts the characters of the metadata, although its key speaks of bytes.
-    private ErrorCode CheckPartition(GroupTopic? topic, int index, string? metadata) =>
+    private ErrorCode CheckPartition(Turn turn, string groupId, GroupTopic? topic, int index, string? metadata) =>
         !Exists(topic, index) ? ErrorCode.UnknownTopicOrPartition
         : metadata?.Length > context.Options.OffsetMetadataBytesMax ? ErrorCode.OffsetMetadataTooLarge
-        : ErrorCode.None;
+        : offsets.Find(groupId, topic!.Value.Name, index) is not null ? ErrorCode.None
+        : turn.TryKeep(StateKind.Offsets, groupId, StateCosts.OfOffset(metadata ?? "")) ? ErrorCode.None
+        : LogErrors.NoRoom;
 
     private OffsetFetchResponse.OffsetFetchResponseTopics AddOffsets(
         Turn turn,

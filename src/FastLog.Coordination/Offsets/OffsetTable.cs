@@ -1,3 +1,5 @@
+using FastLog.Platform.Memory;
+
 namespace FastLog.Coordination;
 
 /// <summary>The committed offsets of a shard: by group, topic and partition.</summary>
@@ -13,6 +15,9 @@ public sealed class OffsetTable
 
     /// <summary>How many offsets were put here, those of the log that was loaded among them.</summary>
     public long CommitsCount { get; private set; }
+
+    /// <summary>What they take of the heap.</summary>
+    internal StateTally Tally { get; } = new();
 
     /// <summary>The offsets of a group, or null if it has none.</summary>
     /// <param name="groupId">The group.</param>
@@ -33,14 +38,17 @@ public sealed class OffsetTable
         }
 
         CommitsCount++;
+        var bytesBefore = offsets.Bytes;
         Count += offsets.Put(topic, partition, offset) ? 1 : 0;
+        Tally.Add(groupId, offsets.Bytes - bytesBefore);
     }
 
     internal void Remove(string groupId, string topic, int partition)
     {
-        if (_groups.TryGetValue(groupId, out var offsets) && offsets.Remove(topic, partition))
+        if (Find(groupId) is { Bytes: var bytesBefore } offsets && offsets.Remove(topic, partition))
         {
             Count--;
+            Tally.Add(groupId, offsets.Bytes - bytesBefore);
             if (offsets.Topics.Count == 0)
             {
                 _groups.Remove(groupId);
@@ -60,6 +68,9 @@ public sealed class GroupOffsets
     /// <summary>No offset here has a higher <see cref="CommittedOffset.TopicsVersion"/>.</summary>
     public long TopicsVersionMax { get; private set; } = -1;
 
+    /// <summary>What they take of the heap.</summary>
+    internal long Bytes { get; private set; }
+
     /// <summary>The offset of a partition, or null.</summary>
     /// <param name="topic">Name of the topic.</param>
     /// <param name="partition">Index of the partition.</param>
@@ -71,24 +82,28 @@ public sealed class GroupOffsets
         if (!_topics.TryGetValue(topic, out var partitions))
         {
             _topics[topic] = partitions = [];
+            Bytes += StateCosts.OfOffsetsTopic(topic);
         }
 
         TopicsVersionMax = Math.Max(TopicsVersionMax, offset.TopicsVersion);
-        var before = partitions.Count;
+        var isNew = !partitions.TryGetValue(partition, out var before);
         partitions[partition] = offset;
-        return partitions.Count > before;
+        Bytes += StateCosts.OfOffset(offset.Metadata) - (isNew ? 0 : StateCosts.OfOffset(before!.Metadata));
+        return isNew;
     }
 
     internal bool Remove(string topic, int partition)
     {
-        if (!_topics.TryGetValue(topic, out var partitions) || !partitions.Remove(partition))
+        if (!_topics.TryGetValue(topic, out var partitions) || !partitions.Remove(partition, out var removed))
         {
             return false;
         }
 
+        Bytes -= StateCosts.OfOffset(removed.Metadata);
         if (partitions.Count == 0)
         {
             _topics.Remove(topic);
+            Bytes -= StateCosts.OfOffsetsTopic(topic);
         }
 
         return true;

@@ -5,6 +5,10 @@ namespace FastLog.Coordination.Runtime;
 /// <summary>The errors of a coordinator's log, as clients of coordinators know them.</summary>
 internal static class LogErrors
 {
+    /// <summary>For new state that the broker has no memory for. Clients come again for this error in every API of a
+    /// coordinator, and look for no other one.</summary>
+    internal const ErrorCode NoRoom = ErrorCode.CoordinatorLoadInProgress;
+
     /// <summary>What clients are told when the log refuses to append, or fails.</summary>
     /// <param name="error">The log's own error.</param>
     /// <returns>

@@ -1,3 +1,4 @@
+using FastLog.Platform.Memory;
 using FastLog.Protocol;
 using FastLog.Records;
 
@@ -22,6 +23,7 @@ public sealed class Turn
     private readonly List<Answer> _answers = new(1);
     private List<Action<Turn>>? _onAppended;
     private Action<Turn, ErrorCode>? _onRefused;
+    private IStateRoom? _room;
 
     /// <summary>Begins a turn.</summary>
     /// <param name="nowMs">The time, in milliseconds since 1970.</param>
@@ -124,6 +126,16 @@ public sealed class Turn
     /// This turn's answers are true whether or not its records are stored: they are given even if the log refuses.
     /// </summary>
     public void KeepAnswersWhenRefused() => AreAnswersKept = true;
+
+    /// <summary>Bounds the new state that this turn may keep by its client's room. Other turns keep all.</summary>
+    internal Turn Within(IStateRoom? room)
+    {
+        _room = room;
+        return this;
+    }
+
+    /// <summary>Takes room for new state. Without it the answer is <see cref="LogErrors.NoRoom"/>.</summary>
+    internal bool TryKeep(StateKind kind, string name, long bytes) => _room?.TryTake(kind, name, bytes) ?? true;
 
     /// <summary>Runs the <see cref="OnAppended"/> actions: the records are in the log, and replayed.</summary>
     internal void CompleteAppend()

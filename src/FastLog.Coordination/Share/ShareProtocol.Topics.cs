@@ -23,7 +23,8 @@ public sealed partial class ShareProtocol
         var error = groupId.Length == 0 ? ErrorCode.InvalidGroupId
             : IsOfOtherType(groupId) ? ErrorCode.GroupIdNotFound
             : group is { IsEmpty: false } ? ErrorCode.NonEmptyGroup
-            : ErrorCode.None;
+            : context.Groups.HasRoomFor(turn, groupId) ? ErrorCode.None
+            : LogErrors.NoRoom;
         if (error != ErrorCode.None)
         {
             return new() { Error = error };

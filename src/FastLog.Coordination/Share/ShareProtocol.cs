@@ -23,7 +23,9 @@ public sealed partial class ShareProtocol(GroupContext context)
         var response = new ShareGroupHeartbeatResponse();
         turn.Answer(reply, response);
         var group = Find(request.GroupId);
-        if ((Check(request) ?? CheckMember(group, request)) is { } refusal)
+        var refusal = Check(request) ?? CheckMember(group, request)
+            ?? Refusal.IfNoRoom(turn, context.Groups, request.GroupId, request.MemberEpoch);
+        if (refusal is not null)
         {
             (response.ErrorCode, response.ErrorMessage) = refusal;
             return false;

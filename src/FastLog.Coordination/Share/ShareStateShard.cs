@@ -1,4 +1,5 @@
 using FastLog.Coordination.Runtime;
+using FastLog.Platform.Memory;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -31,6 +32,9 @@ public sealed partial class ShareStateShard(
 
     /// <inheritdoc/>
     public DeadlineQueue Deadlines { get; } = new();
+
+    /// <summary>What they take of the heap.</summary>
+    internal StateTally Tally { get; } = new();
 
     private bool KnowsDeadLetters => knowsDeadLetters?.Invoke() == true;
 
@@ -180,6 +184,7 @@ public sealed partial class ShareStateShard(
             case ShareSnapshotValue value:
                 var state = ShareStateRecords.Read(value);
                 NoteDeadLetters(state, value.StateBatches.Select(batch => batch.DeliveryState));
+                Tally.Add(key.GroupId, _entries.ContainsKey(key) ? 0 : StateCosts.StoredSharePartitionBytes);
                 _entries[key] = new(state, value.SnapshotEpoch, value.CreateTimestamp, [], 0);
                 break;
             // An update without a snapshot was left behind by compaction, and a later snapshot follows.
@@ -194,7 +199,7 @@ public sealed partial class ShareStateShard(
                 };
                 break;
             case null when record.Key is ShareSnapshotKey:
-                _entries.Remove(key);
+                Tally.Add(key.GroupId, _entries.Remove(key) ? -StateCosts.StoredSharePartitionBytes : 0);
                 _orphans.Remove(key);
                 break;
             case null:

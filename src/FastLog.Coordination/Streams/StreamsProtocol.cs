@@ -58,7 +58,8 @@ public sealed class StreamsProtocol(GroupContext context)
         ArgumentNullException.ThrowIfNull(turn);
         ArgumentNullException.ThrowIfNull(request);
         var found = context.Groups.Find(request.GroupId);
-        var refusal = StreamsHeartbeatRules.Check(request, out var topology) ?? CheckGroup(found, request);
+        var refusal = StreamsHeartbeatRules.Check(request, out var topology) ?? CheckGroup(found, request)
+            ?? Refusal.IfNoRoom(turn, context.Groups, request.GroupId, request.MemberEpoch);
         if (refusal is null)
         {
             // A new group is only tried out here. The replay of its records makes the one that stays.

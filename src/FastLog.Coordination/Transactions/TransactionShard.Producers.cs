@@ -1,4 +1,5 @@
 using FastLog.Coordination.Runtime;
+using FastLog.Platform.Memory;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -84,7 +85,14 @@ public sealed partial class TransactionShard
             return false;
         }
 
-        Give(turn, request.TransactionalId!, reply, new Transaction
+        var id = request.TransactionalId!;
+        if (!turn.TryKeep(StateKind.TransactionalIds, id, StateCosts.OfTransactionalId(id)))
+        {
+            turn.Answer(reply, ShardAnswer.Failed<InitProducerIdResponse>(LogErrors.NoRoom));
+            return true;
+        }
+
+        Give(turn, id, reply, new Transaction
         {
             ProducerId = producerId,
             ProducerEpoch = 0,

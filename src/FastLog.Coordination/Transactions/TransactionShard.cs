@@ -1,4 +1,5 @@
 using FastLog.Coordination.Runtime;
+using FastLog.Platform.Memory;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -24,6 +25,9 @@ public sealed partial class TransactionShard(TransactionCoordinatorOptions optio
     /// <inheritdoc/>
     public DeadlineQueue Deadlines { get; } = new();
 
+    /// <summary>What the ids take of the heap.</summary>
+    internal StateTally Tally { get; } = new();
+
     /// <inheritdoc/>
     public static (IMessage Key, IMessage Value)? NewMessages(short keyVersion) =>
         keyVersion == TransactionKeyVersion ? (new TransactionLogKey(), new TransactionLogValue()) : null;
@@ -47,6 +51,7 @@ public sealed partial class TransactionShard(TransactionCoordinatorOptions optio
             if (_ids.Remove(id, out var removed))
             {
                 removed.Due.Clear();
+                Tally.Add(id, -StateCosts.OfTransactionalId(id));
             }
 
             return;
@@ -55,6 +60,7 @@ public sealed partial class TransactionShard(TransactionCoordinatorOptions optio
         var transaction = TransactionRecords.Read(value);
         if (!_ids.TryGetValue(id, out var known))
         {
+            Tally.Add(id, StateCosts.OfTransactionalId(id));
             _ids[id] = known = new TransactionalId(id)
             {
                 Transaction = transaction,
