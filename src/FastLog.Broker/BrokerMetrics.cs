@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using FastLog.Broker.Groups;
 using FastLog.Broker.KafkaNames;
 using FastLog.Broker.Listeners;
+using FastLog.Broker.Memory;
 using FastLog.Broker.Mirrors;
 using FastLog.Broker.Quotas;
 using FastLog.Broker.Shares;
@@ -69,6 +70,11 @@ public sealed class BrokerMetrics : IDisposable
             CapacityMetrics.Attach(meter, clients.Capacity.Monitor);
             clients.Syncs.Attach(meter);
             clients.Racks?.Attach(meter);
+            if (clients.Budget is { } budget)
+            {
+                StateMetrics.Attach(meter, budget);
+            }
+
             _pushed = new PushedMeters(this, clients.Counts.Telemetry);
             if (kafka is not null)
             {

@@ -6,6 +6,7 @@ using FastLog.Broker.Forwarding;
 using FastLog.Broker.History;
 using FastLog.Broker.Listeners;
 using FastLog.Broker.Loggers;
+using FastLog.Broker.Memory;
 using FastLog.Broker.Mirrors;
 using FastLog.Broker.Nodes;
 using FastLog.Broker.Requests;
@@ -47,6 +48,7 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
     private readonly Lock _attaching = new();
     private ClientService? _clients;
     private BrokerMetrics? _metrics;
+    private long? _heapBytes;
     private bool _isServing;
 
     private BrokerServer(
@@ -108,6 +110,9 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
     /// <summary>Finds what limits the broker; null on a node that is only a controller.</summary>
     internal CapacityService? Capacity => _clients?.Capacity;
 
+    /// <summary>What bounds the state of clients, if anything does; for tests.</summary>
+    internal StateBudget? Budget => _clients?.Budget;
+
     /// <summary>The partitions led here; for tests.</summary>
     internal ReplicaRegistry Replicas => _node.Replicas;
 
@@ -143,25 +148,13 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
     /// <summary>Starts a node; when this returns it serves.</summary>
     /// <exception cref="ConfigException">The configuration cannot be used.</exception>
     /// <exception cref="IOException">A log directory or a listener's address cannot be taken.</exception>
-    public static async Task<BrokerServer> StartAsync(
+    public static Task<BrokerServer> StartAsync(
         BrokerConfig config,
         IFileSystem files,
         ILoggerFactory loggers,
         TimeProvider time,
-        CancellationToken cancellationToken)
-    {
-        var server = await OpenAsync(config, files, loggers, time).ConfigureAwait(false);
-        try
-        {
-            await server.JoinUnlessFailedAsync(cancellationToken).ConfigureAwait(false);
-            return server;
-        }
-        catch
-        {
-            await server.DisposeAsync().ConfigureAwait(false);
-            throw;
-        }
-    }
+        CancellationToken cancellationToken) =>
+        StartAsync(config, files, loggers, time, heapBytes: null, cancellationToken);
 
     /// <summary>
     /// Makes the node's instruments, once; until then no clock is read for them. They end with the node. Not done by the
@@ -232,6 +225,29 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
         await DisposeAsync().ConfigureAwait(false);
     }
 
+    /// <summary>Starts a node that keeps the state of clients within a heap of that size, if one is given.</summary>
+    internal static async Task<BrokerServer> StartAsync(
+        BrokerConfig config,
+        IFileSystem files,
+        ILoggerFactory loggers,
+        TimeProvider time,
+        long? heapBytes,
+        CancellationToken cancellationToken)
+    {
+        var server = await OpenAsync(config, files, loggers, time).ConfigureAwait(false);
+        server._heapBytes = heapBytes;
+        try
+        {
+            await server.JoinUnlessFailedAsync(cancellationToken).ConfigureAwait(false);
+            return server;
+        }
+        catch
+        {
+            await server.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
     /// <summary>Opens the directories and wires the parts; <see cref="JoinUnlessFailedAsync"/> comes next.</summary>
     internal static async Task<BrokerServer> OpenAsync(
         BrokerConfig config, IFileSystem files, ILoggerFactory loggers, TimeProvider time)
@@ -285,7 +301,8 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
                 IsOutOfDate = () => _node.IsOutOfDate,
             };
             _clients = new ClientService(
-                _node, this, _config, controller, _authorizer, _levels, _channels, _logins, _blocks, _loggers, _time);
+                _node, this, _config, controller, _authorizer, _levels, _channels, _logins, _blocks, _loggers, _time,
+                _heapBytes);
             await _clients.StartAsync().ConfigureAwait(false);
         }
 

@@ -110,8 +110,9 @@ public sealed class NodeHost : IAsyncDisposable
         try
         {
             registry.Bind();
+            var heapBytes = options.HeapBytes ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
             server = await BrokerServer
-                .StartAsync(config, options.Files, options.Loggers, options.Time, cancellationToken)
+                .StartAsync(config, options.Files, options.Loggers, options.Time, heapBytes, cancellationToken)
                 .ConfigureAwait(false);
             server.Capacity?.ReadHost = new LinuxHost(KernelFiles.Real).Knowing(NodeSample.PathsOf(server.Node)).Read;
             registry.Start(server, log);

@@ -21,6 +21,10 @@ public sealed record NodeHostOptions
     /// <summary>How long after the node the HTTP endpoint starts, so that the first clients have the CPU.</summary>
     public TimeSpan HttpStartDelay { get; init; }
 
+    /// <summary>The heap that the state of clients must fit into; null for that of the process. Only the node's own
+    /// state counts against it, whatever else the process holds.</summary>
+    internal long? HeapBytes { get; init; }
+
     /// <summary>The checks of <c>fastlog cluster health</c>, which the console runs as its user.</summary>
     internal Func<ClientOptions, CancellationToken, Task<IReadOnlyList<HealthCheck>>>? CheckCluster { get; init; }
 }

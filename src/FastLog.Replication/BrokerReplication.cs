@@ -37,7 +37,10 @@ internal sealed class BrokerReplication : IAsyncDisposable
         _replicas = replicas;
         _isrChanges = new AlterPartitionSender(
             nodeId, BrokerEpoch, controller, time, loggers.CreateLogger(ReplicationLoggers.AlterPartitionSender));
-        var context = new ReplicationContext(nodeId, BrokerEpoch, options, replicas.StandingOf, _isrChanges, time);
+        var context = new ReplicationContext(nodeId, BrokerEpoch, options, replicas.StandingOf, _isrChanges, time)
+        {
+            FindFreeStateBytes = () => replicas.FindFreeStateBytes(),
+        };
         var logger = loggers.CreateLogger(ReplicationLoggers.ReplicaFetchers);
         var connector = new LeaderConnector(nodeId, options, replicas.EndPointOf, _blocks, time, logger);
         _fetchers = new ReplicaFetchers(context, connector, logger) { SharesCount = () => options().FetchersCount };

@@ -35,6 +35,12 @@ internal sealed partial class FetchSession(int id, bool usesTopicIds, bool privi
     /// <summary>Partitions that the cache counts for the session; guarded by the cache.</summary>
     public int CountedPartitions { get; set; }
 
+    /// <summary>The client id that its memory is counted for.</summary>
+    public string ClientId { get; set; } = "followers";
+
+    /// <summary>The most partitions that its client has taken room for.</summary>
+    public int AdmittedCount { get; set; }
+
     /// <summary>Partitions in the session.</summary>
     public int Count => _byName.Count;
 

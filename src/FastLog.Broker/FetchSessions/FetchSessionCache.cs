@@ -70,6 +70,9 @@ public sealed class FetchSessionCache(int slotsMax, TimeProvider time)
         }
     }
 
+    /// <summary>The sessions, which may change meanwhile.</summary>
+    internal IEnumerable<FetchSession> ListAll() => _sessions.Select(entry => entry.Value);
+
     /// <summary>The session of that id, touched; null when there is none.</summary>
     internal FetchSession? Find(int id)
     {

@@ -4,6 +4,7 @@ using FastLog.Broker.FetchSessions;
 using FastLog.Broker.Requests;
 using FastLog.Broker.Topics;
 using FastLog.Network;
+using FastLog.Platform.Memory;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
@@ -80,10 +81,14 @@ internal sealed class FetchHandler : RequestHandler
         if (isFollower)
         {
             context.Response.MarkFollower();
+            if (request.FreeStateBytes >= 0 && context.MayBeNode())
+            {
+                context.State.Budget?.NoteFollower(replicaId, request.FreeStateBytes);
+            }
         }
 
         var asker = isFollower ? context.WithoutQuota() : context;
-        var session = FetchContext.For(request, context.Version, _sessions, isFollower);
+        var session = Admit(context, FetchContext.For(request, context.Version, _sessions, isFollower));
         var limits = new FetchLimits(
             request.MinBytes,
             FetchBytesMax(asker, request.MaxBytes),
@@ -170,5 +175,25 @@ internal sealed class FetchHandler : RequestHandler
     {
         var bytesMax = Math.Min(wantedBytes, _fetchMaxBytes);
         return context.Quotas?.FetchBytesMax(context, bytesMax) ?? bytesMax;
+    }
+
+    /// <summary>Ends a consumer's session that has grown beyond its client's room. Its fetches go on without one.
+    /// </summary>
+    private FetchContext Admit(in RequestContext context, in FetchContext fetch)
+    {
+        if (fetch.Session is not { Privileged: false } session || session.Count <= session.AdmittedCount)
+        {
+            return fetch;
+        }
+
+        var bytes = (long)(session.Count - session.AdmittedCount) * StateCosts.FetchedPartitionBytes;
+        (session.ClientId, session.AdmittedCount) = (context.Header.ClientId ?? "", session.Count);
+        if (context.Room?.TryTake(StateKind.FetchSessions, session.ClientId, bytes) ?? true)
+        {
+            return fetch;
+        }
+
+        _sessions.Remove(session.Id);
+        return new FetchContext(null, false, fetch.Incremental ? ErrorCode.FetchSessionIdNotFound : ErrorCode.None);
     }
 }

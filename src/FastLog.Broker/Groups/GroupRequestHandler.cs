@@ -36,7 +36,7 @@ internal abstract class GroupRequestHandler<TRequest, TResponse>(GroupCoordinato
         // The shard may answer from another thread before this one has returned.
         context.Response.MarkWaiting();
         var reply = new GroupReply<TResponse>(context);
-        var origin = GroupOrigins.Of(context);
+        var (origin, room) = (GroupOrigins.Of(context), context.Room);
         Action<TResponse> give = complete is null ? reply.Give : response =>
         {
             complete(response);
@@ -44,7 +44,7 @@ internal abstract class GroupRequestHandler<TRequest, TResponse>(GroupCoordinato
         };
         var hasRun = groups.Shards.RunOrQueue(
             GroupOf(request),
-            (shard, turn) => Decide(shard, turn, origin, request, give),
+            (shard, turn) => Decide(shard, turn.Within(room), origin, request, give),
             error => give(Fail(request, error, origin.ApiVersion)));
         if (!hasRun)
         {

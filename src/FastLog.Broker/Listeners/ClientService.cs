@@ -9,6 +9,7 @@ using FastLog.Broker.Forwarding;
 using FastLog.Broker.History;
 using FastLog.Broker.Lag;
 using FastLog.Broker.Loggers;
+using FastLog.Broker.Memory;
 using FastLog.Broker.Mirrors;
 using FastLog.Broker.Nodes;
 using FastLog.Broker.Producers;
@@ -19,6 +20,7 @@ using FastLog.Broker.Schemas;
 using FastLog.Broker.Telemetry;
 using FastLog.Broker.Topics;
 using FastLog.Cluster;
+using FastLog.Cluster.Health;
 using FastLog.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Network;
@@ -46,6 +48,7 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
     /// <param name="blocks">Where received and sent bytes live.</param>
     /// <param name="loggers">Where to log.</param>
     /// <param name="time">The clock.</param>
+    /// <param name="heapBytes">The most that the heap may take; null to count and bound no state of clients.</param>
     public ClientService(
         ClusterNode node,
         IBrokerView view,
@@ -57,7 +60,8 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
         Logins logins,
         PinnedBlockPool blocks,
         ILoggerFactory loggers,
-        TimeProvider time)
+        TimeProvider time,
+        long? heapBytes)
         : base(node, view, authorizer, loggerConfigs, logins, time)
     {
         Config = config;
@@ -95,6 +99,15 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
         }
 
         Racks = string.IsNullOrEmpty(config.Rack) ? null : new RackTraffic(node, time);
+        if (heapBytes is { } bytes)
+        {
+            var budget = Budget = new StateBudget(
+                node.NodeId, bytes, new StateCounting(this).Count, time, loggers.CreateLogger<StateBudget>());
+            node.Replicas.FindFreeStateBytes = () => budget.FreeBytesIfShort;
+            node.FindMemoryProblems = () =>
+                budget.Report().Describe(node.NodeId) is { } problem ? [ClientStateCheck.Of(problem)] : [];
+        }
+
         var dispatcher = new RequestDispatcher(handlers, ApiRights.OfBrokers, authorizer)
         {
             Principals = channels.PrincipalsOf(config.Listeners),
@@ -102,6 +115,7 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
             Quotas = quotas,
             Traffic = Traffic,
             Racks = Racks,
+            Budget = Budget,
         };
         Counts = new RequestCounts(
             dispatcher.Errors,
@@ -184,6 +198,9 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
     /// <summary>Counts traffic by rack; null without broker.rack.</summary>
     public RackTraffic? Racks { get; }
 
+    /// <summary>Counts and bounds what clients pile up; null without a heap to go by.</summary>
+    public StateBudget? Budget { get; }
+
     /// <summary>Opens the listeners; when this returns clients are served.</summary>
     /// <exception cref="IOException">An address cannot be taken.</exception>
     public async Task StartAsync()
@@ -192,6 +209,7 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
         // Who connects finds a coordinator that loads, not none.
         await Coordinators.Followed.ConfigureAwait(false);
         await FollowHostsAsync().ConfigureAwait(false);
+        Budget?.Count();
         Listener.Open();
         if (Config.AdvertisedListeners.Any(listener => listener.Port == 0))
         {
@@ -214,6 +232,7 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
         await _stopping.CancelAsync().ConfigureAwait(false);
         await Coordinators.DisposeAsync().ConfigureAwait(false);
         await Listener.DisposeAsync().ConfigureAwait(false);
+        Budget?.Dispose();
         _hosts.Dispose();
         Wheel.Dispose();
         ProducerIds.Dispose();

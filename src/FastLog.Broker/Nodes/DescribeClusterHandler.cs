@@ -107,18 +107,20 @@ internal sealed class DescribeClusterHandler(IBrokerView view, DescribedNodes en
 
         if (request.IncludeAilments && Node is not null)
         {
-            AddAilments(response, Node);
+            AddAilments(response, Node, mayDescribe: context.OperationsOnCluster() != 0);
         }
 
         return Details?.AddMeasuredAsync(response, request, context) ?? ValueTask.FromResult(response);
     }
 
-    private static void AddAilments(DescribeClusterResponse response, ClusterNode node)
+    // What fills the memory has the names of users and groups, so it is only for those who may describe the cluster.
+    private static void AddAilments(DescribeClusterResponse response, ClusterNode node, bool mayDescribe)
     {
         var ailments = node.Ailments.Select(ailment => (ailment.NodeId, ailment.Name, ailment.Text))
             .Concat(node.Stalls.Select(stall => (stall.NodeId, stall.Name, stall.Text)))
             .Concat(node.FindKeyProblems().Concat(node.FindConfigProblems()).Concat(BacklogCheck.Of(node))
                 .Concat(SaturationCheck.Of(node))
+                .Concat(mayDescribe ? node.FindMemoryProblems() : [])
                 .Select(check => (node.NodeId, check.Name, Text: check.Reason)));
         foreach (var one in ailments)
         {

@@ -36,7 +36,8 @@ internal sealed class InitProducerIdHandler(ProducerIds producerIds, Transaction
             var response = await transactions
                 .DecideAsync<InitProducerIdResponse>(
                     transactionalId,
-                    (shard, turn, newProducerId, reply) => shard.InitProducerId(turn, request, newProducerId, reply))
+                    (shard, turn, newProducerId, reply) =>
+                        shard.InitProducerId(turn.Within(context.Room), request, newProducerId, reply))
                 .ConfigureAwait(false);
             response.ErrorCode = FencedErrors.In(context.Version, FencedVersionMin, response.ErrorCode);
             return response;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Delayed;
+using FastLog.Broker.Memory;
 using FastLog.Broker.Requests;
 using FastLog.Broker.Transactions;
 using FastLog.Network;
@@ -32,6 +33,10 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
 
     private static readonly AppendOutcome TimedOut = Hanging with { Error = ErrorCode.RequestTimedOut };
 
+    // Producers come again for this error, and know that the batch is not stored.
+    private static readonly AppendOutcome NoRoom = new(
+        ErrorCode.NotEnoughReplicas, new AppendResult { Message = ClientRoom.ProducerMessage });
+
     private readonly BatchOrder _order = order;
     private readonly Lock _scheduling = new();
     private readonly SharedBlocks _blocks = new();
@@ -46,6 +51,7 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
     private RequestContext _context;
     private ProduceOperation _operation = null!;
     private DiskIntakes _intakes = null!;
+    private StateBudget? _budget;
     private int _timeoutMs;
     private long _queuedAtMs;
     private long _chargedBytes;
@@ -83,7 +89,7 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
         BeginLife();
         operation.Begin(context, request.Acks);
         (_context, _operation, _intakes, _timeoutMs) = (context, operation, intakes, request.TimeoutMs);
-        (Acks, IsTransactional) = (request.Acks, request.TransactionalId is not null);
+        (Acks, IsTransactional, _budget) = (request.Acks, request.TransactionalId is not null, context.State.Budget);
         (_openCount, _hasFailed, _isAbandoned, IsInPass) = (1, false, false, true);
     }
 
@@ -321,6 +327,9 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
         private bool _isQueued;
         private bool _isKeptBack;
 
+        // Of a producer that the partition does not know yet.
+        private ClientRoom? _room;
+
         public Partition Partition { get; private set; } = null!;
 
         /// <summary>Where its bytes count; null for a topic without syncs.</summary>
@@ -344,7 +353,13 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
         {
             var error = produce._order.Check(_sent, Partition);
             _isKeptBack = error != ErrorCode.None;
-            return _isKeptBack ? new AppendOutcome(error, new AppendResult { Message = BatchOrder.Message }) : null;
+            if (_isKeptBack)
+            {
+                return new AppendOutcome(error, new AppendResult { Message = BatchOrder.Message });
+            }
+
+            _room = IsOfNewProducer() ? produce._context.Room : null;
+            return _room?.AdmitsProducer(Partition.Topic, Partition.Replica.Image.Replicas) == false ? NoRoom : null;
         }
 
         public override void OnQueued() => (Records, _isQueued) = (produce.Keep(Records), true);
@@ -355,6 +370,13 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
             {
                 produce._order.Note(_sent, error);
             }
+
+            if (error == ErrorCode.None)
+            {
+                _room?.AddProducer(Partition.Topic);
+            }
+
+            _room = null;
         }
 
         public override void OnDone(in AppendOutcome outcome)
@@ -371,5 +393,12 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
         }
 
         public override void OnReleased() => produce.Release();
+
+        // A producer begins with sequence 0, unless the log has forgotten it. The census finds those.
+        private bool IsOfNewProducer() =>
+            _sent.Header.HasProducerId
+            && produce._budget is { } budget
+            && (_sent.Header.BaseSequence == 0 || budget.IsShort)
+            && !Partition.Replica.Log.KnowsProducer(_sent.Header.ProducerId);
     }
 }

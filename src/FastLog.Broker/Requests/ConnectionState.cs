@@ -1,5 +1,6 @@
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Delayed;
+using FastLog.Broker.Memory;
 using FastLog.Broker.Producers;
 using FastLog.Broker.Quotas;
 using FastLog.Broker.Racks;
@@ -21,6 +22,7 @@ internal sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princ
 {
     private string? _address;
     private string? _host;
+    private ClientRoom? _room;
     private RackTraffic.Counter? _inbound;
     private RackTraffic.Counter? _outbound;
 
@@ -38,6 +40,9 @@ internal sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princ
 
     /// <summary>Counts traffic by rack; null on a broker without one. All connections share it.</summary>
     public RackTraffic? Racks { get; init; }
+
+    /// <summary>Bounds what clients pile up; null where nothing does. All connections share it.</summary>
+    public StateBudget? Budget { get; init; }
 
     /// <summary>The client id of the last request.</summary>
     public string? ClientId { get; set; }
@@ -126,6 +131,12 @@ internal sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princ
 
     /// <summary>What <see cref="Racks"/> remembers of this connection; any thread may replace it.</summary>
     public ref RackTraffic.Counter? RackCounterOf(bool isInbound) => ref isInbound ? ref _inbound : ref _outbound;
+
+    /// <summary>The room that a client of this connection has for new state; any thread may ask.</summary>
+    public ClientRoom? RoomOf(Connection connection, string? clientId) =>
+        Budget is null ? null
+        : _room is { } room && room.IsOf(Principal, clientId) ? room
+        : _room = new ClientRoom(Budget, Principal, clientId, AddressOf(connection));
 
     /// <summary>The client's address.</summary>
     public string AddressOf(Connection connection) => _address ??= ClientHost.Of(connection.RemoteEndPoint.Address);

@@ -1,4 +1,5 @@
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Memory;
 using FastLog.Broker.Quotas;
 using FastLog.Network;
 using FastLog.Protocol;
@@ -35,6 +36,9 @@ public readonly struct RequestContext(Connection connection, RequestHeader heade
 
     /// <summary>What the broker keeps for the connection.</summary>
     internal ConnectionState State => (ConnectionState)Connection.State!;
+
+    /// <summary>The room that the client has for new state; null where nothing bounds it.</summary>
+    internal ClientRoom? Room => (Connection?.State as ConnectionState)?.RoomOf(Connection!, Header.ClientId);
 
     /// <summary>Version of the request's API.</summary>
     public short Version => Header.ApiVersion;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using FastLog.Broker.Authentication;
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Memory;
 using FastLog.Broker.Quotas;
 using FastLog.Broker.Racks;
 using FastLog.Network;
@@ -34,6 +35,9 @@ public sealed class RequestDispatcher : IRequestProcessor
 
     /// <summary>Counts traffic by rack; null on a node without one.</summary>
     internal RackTraffic? Racks { get; init; }
+
+    /// <summary>Bounds what clients pile up; null where nothing does.</summary>
+    internal StateBudget? Budget { get; init; }
 
     /// <summary>Creates a dispatcher over the given handlers, one per API. Everybody may ask everything.</summary>
     public RequestDispatcher(IReadOnlyCollection<RequestHandler> handlers)
@@ -74,6 +78,7 @@ public sealed class RequestDispatcher : IRequestProcessor
             Quotas = Quotas,
             Traffic = Traffic,
             Racks = Racks,
+            Budget = Budget,
         };
         if (listener is not null)
         {

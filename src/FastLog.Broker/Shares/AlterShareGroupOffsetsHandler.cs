@@ -38,7 +38,7 @@ internal sealed class AlterShareGroupOffsetsHandler(ShareService shares, TopicCr
         }
 
         await topics.EnsureInternalAsync(context, InternalTopics.ShareGroupState).ConfigureAwait(false);
-        var (error, stateEpoch) = await BeginAsync(groupId, resets).ConfigureAwait(false);
+        var (error, stateEpoch) = await BeginAsync(context, groupId, resets).ConfigureAwait(false);
         if (error != ErrorCode.None)
         {
             return request.ErrorResponse(error);
@@ -54,13 +54,14 @@ internal sealed class AlterShareGroupOffsetsHandler(ShareService shares, TopicCr
     }
 
     /// <summary>Has the group know of the topics, and take a state epoch for the reset.</summary>
-    private async Task<(ErrorCode Error, int StateEpoch)> BeginAsync(string groupId, List<Reset> resets)
+    private async Task<(ErrorCode Error, int StateEpoch)> BeginAsync(
+        RequestContext context, string groupId, List<Reset> resets)
     {
         var names = resets.Select(reset => reset.Topic.Name).ToHashSet();
         while (true)
         {
             var begun = await shares.Groups
-                .AskAsync(groupId, (protocol, turn) => protocol.BeginReset(turn, groupId, names))
+                .AskAsync(groupId, (protocol, turn) => protocol.BeginReset(turn.Within(context.Room), groupId, names))
                 .ConfigureAwait(false);
             if (begun.Error != ErrorCode.None || !begun.Topics.Any(topic => topic.IsPending))
             {

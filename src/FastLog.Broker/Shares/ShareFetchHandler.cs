@@ -2,6 +2,7 @@ using FastLog.Broker.Requests;
 using FastLog.Broker.Topics;
 using FastLog.Coordination.Share;
 using FastLog.Network;
+using FastLog.Platform.Memory;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -36,17 +37,31 @@ internal sealed class ShareFetchHandler(ShareService shares, LeaderHints hints, 
         {
             context.Respond(Refuse(error, error.Message()));
         }
-        else if (Update(session, request) is { } partitions)
-        {
-            context.Response.MarkWaiting();
-            _ = AnswerAsync(context, request, session, partitions);
-        }
-        else
+        else if (Update(session, request) is not { } partitions)
         {
             shares.Sessions.Close(session, isOrderly: false);
             context.Respond(Refuse(
                 ErrorCode.InvalidRequest, $"A share session may have {ShareSession.PartitionsMax} partitions."));
         }
+        else if (!TryAdmit(context, session, partitions.Length))
+        {
+            shares.Sessions.Close(session, isOrderly: true);
+            context.Respond(Refuse(
+                ErrorCode.ShareSessionLimitReached,
+                "The broker has no memory left for more share sessions of this group or client."));
+        }
+        else
+        {
+            context.Response.MarkWaiting();
+            _ = AnswerAsync(context, request, session, partitions);
+        }
+    }
+
+    private static bool TryAdmit(in RequestContext context, ShareSession session, int partitionsCount)
+    {
+        var bytes = (long)(partitionsCount - session.AdmittedCount) * StateCosts.ShareFetchedPartitionBytes;
+        session.AdmittedCount = Math.Max(session.AdmittedCount, partitionsCount);
+        return bytes <= 0 || (context.Room?.TryTake(StateKind.ShareSessions, session.GroupId, bytes) ?? true);
     }
 
     private static ShareFetchResponse Refuse(ErrorCode error, string? message) =>

@@ -52,7 +52,8 @@ internal sealed class ShareGroupHeartbeatHandler(GroupCoordinator groups, ShareS
 
         Task<ShareGroupHeartbeatResponse> BeatAsync() => groups.Shards.AskAsync<ShareGroupHeartbeatResponse>(
             request.GroupId,
-            (shard, turn, reply) => isPending = shard.ShareProtocol.Heartbeat(turn, origin, request, reply),
+            (shard, turn, reply) =>
+                isPending = shard.ShareProtocol.Heartbeat(turn.Within(context.Room), origin, request, reply),
             ShardAnswer.Failed<ShareGroupHeartbeatResponse>);
     }
 }

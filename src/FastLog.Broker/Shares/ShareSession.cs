@@ -27,6 +27,9 @@ internal sealed class ShareSession(string groupId, string memberId)
     /// <summary>The connection of its last request. The session ends with it.</summary>
     public Connection? Connection { get; set; }
 
+    /// <summary>The most partitions that its client has taken room for.</summary>
+    public int AdmittedCount { get; set; }
+
     public Task Closed => _closed.Task;
 
     public bool IsClosed => Closed.IsCompleted;

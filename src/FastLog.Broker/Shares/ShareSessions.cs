@@ -24,6 +24,14 @@ internal sealed class ShareSessions(LedSharePartitions partitions, int sessionsM
 
     public int Count => _sessions.Count;
 
+    public ShareSession[] ToArray()
+    {
+        lock (_sessions)
+        {
+            return [.. _sessions.Values];
+        }
+    }
+
     /// <summary>Finds or opens the session of a request, and moves its epoch on.</summary>
     /// <returns>The session, or why the request is refused.</returns>
     public (ShareSession? Session, ErrorCode Error) Enter(

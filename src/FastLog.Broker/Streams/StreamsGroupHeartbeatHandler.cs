@@ -35,7 +35,8 @@ internal sealed class StreamsGroupHeartbeatHandler(
         IReadOnlyList<NewTopic> missing = [];
         var response = await groups.Shards.AskAsync<StreamsGroupHeartbeatResponse>(
             request.GroupId,
-            (shard, turn, reply) => missing = shard.StreamsProtocol.Heartbeat(turn, origin, request, reply),
+            (shard, turn, reply) =>
+                missing = shard.StreamsProtocol.Heartbeat(turn.Within(context.Room), origin, request, reply),
             ShardAnswer.Failed<StreamsGroupHeartbeatResponse>).ConfigureAwait(false);
         if (missing.Count > 0 && response.ErrorCode == ErrorCode.None
             && await CreateAsync(context, [.. missing]).ConfigureAwait(false) is { } failure)

@@ -77,18 +77,30 @@ internal sealed class TxnOffsetCommitHandler(
         }
 
         var transaction = new ProducerTransaction(request.ProducerId, request.ProducerEpoch, guard);
-        return await groups.Shards
+        var response = await groups.Shards
             .AskAsync<TxnOffsetCommitResponse>(
                 request.GroupId,
-                (shard, turn, reply) => shard.OffsetProtocol.Commit(turn, request, transaction, reply, context.Version),
+                (shard, turn, reply) => shard.OffsetProtocol.Commit(
+                    turn.Within(context.Room), request, transaction, reply, context.Version),
                 Fail)
             .ConfigureAwait(false);
+        foreach (var topic in response.Topics)
+        {
+            foreach (var entry in topic.Partitions)
+            {
+                entry.ErrorCode = InVersion(entry.ErrorCode);
+            }
+        }
+
+        return response;
+
+        TxnOffsetCommitResponse Fail(ErrorCode failure) => request.ErrorResponse(InVersion(failure));
 
         // Older producers take COORDINATOR_LOAD_IN_PROGRESS for a fatal error here (as in Kafka).
-        TxnOffsetCommitResponse Fail(ErrorCode failure) => request.ErrorResponse(
+        ErrorCode InVersion(ErrorCode failure) =>
             failure == ErrorCode.CoordinatorLoadInProgress && context.Version < LoadingVersionMin
                 ? ErrorCode.CoordinatorNotAvailable
-                : failure);
+                : failure;
     }
 
     private Partition? Find(string groupId) =>

@@ -26,6 +26,11 @@ public static class AilmentCheck
             return StoredConfigsCheck.Of(text);
         }
 
+        if (name == ClientStateCheck.Name)
+        {
+            return ClientStateCheck.Of(text);
+        }
+
         if (name == SaturationCheck.Name)
         {
             return SaturationCheck.Of(text);

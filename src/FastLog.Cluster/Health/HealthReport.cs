@@ -37,6 +37,7 @@ public sealed record HealthReport(
             .. facts.KeyProblems,
             .. facts.ConfigProblems,
             .. facts.TableProblems,
+            .. facts.MemoryProblems,
             .. facts.Ailments.Select(ailment => AilmentCheck.Of(ailment.Name, ailment.Text)),
             .. facts.Stalls.Select(stall => AilmentCheck.Of(stall.Name, stall.Text)),
             .. facts.SaturatedDisks,

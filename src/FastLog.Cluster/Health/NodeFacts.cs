@@ -63,6 +63,9 @@ public sealed record NodeFacts(
     /// <summary>What hinders the Iceberg tables that it writes.</summary>
     internal IReadOnlyList<HealthCheck> TableProblems { get; init; } = [];
 
+    /// <summary>What clients fill its heap with.</summary>
+    internal IReadOnlyList<HealthCheck> MemoryProblems { get; init; } = [];
+
     /// <summary>Its queues that do not move.</summary>
     internal IReadOnlyList<Stall> Stalls { get; init; } = [];
 
@@ -95,6 +98,7 @@ public sealed record NodeFacts(
             KeyProblems = node.FindKeyProblems(),
             ConfigProblems = node.FindConfigProblems(),
             TableProblems = node.FindTableProblems(),
+            MemoryProblems = node.FindMemoryProblems(),
             Uploads = UploadFacts.Read(node),
             Journal = JournalHealth.Read(node),
             Stalls = node.Progress.Stalls,

@@ -133,6 +133,9 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     /// <summary>Reports missing or old signing keys. Logins are checked above the node, which sets this.</summary>
     internal Func<IReadOnlyList<HealthCheck>> FindKeyProblems { get; set; } = () => [];
 
+    /// <summary>Reports that clients fill the heap. The owner of the clients' listeners sets this.</summary>
+    internal Func<IReadOnlyList<HealthCheck>> FindMemoryProblems { get; set; } = () => [];
+
     /// <summary>Reports the limits whose host names have no address. The listeners' owner sets this.</summary>
     internal Func<IEnumerable<string>> FindHostProblems { get; set; } = () => [];
 

@@ -77,6 +77,9 @@ internal sealed class ReplicationContext(
         set => _isLeaving = value;
     }
 
+    /// <summary>What this broker has left for the state of clients; -1 while that is plenty.</summary>
+    public Func<long> FindFreeStateBytes { get; init; } = static () => -1;
+
     public IIsrChanges IsrChanges { get; set; } = isrChanges;
 
     public TimeProvider Time { get; } = time;

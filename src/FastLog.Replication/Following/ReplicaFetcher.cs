@@ -333,6 +333,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         var bytesMax = _window.AnswerBytesMax(options.FetchBytesMax);
         request.MaxWaitMs = (int)(_lane == FetchLane.CatchUp ? Math.Min(waitMs, CatchUpWaitMs) : waitMs);
         request.MinBytes = options.FetchBytesMin;
+        request.FreeStateBytes = _owner.IsForMirror ? -1 : _context.FindFreeStateBytes();
         // Other commits wait while the disk takes an answer. A mirror needs large ones for its distance, and gets them
         // until the disk is full.
         request.MaxBytes = YieldsToCommits && (!_owner.IsForMirror || _disk.Device.Plan.WritesOnce)

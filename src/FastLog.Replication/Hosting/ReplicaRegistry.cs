@@ -59,6 +59,9 @@ public sealed partial class ReplicaRegistry
     /// <summary>Every replica here, led here or elsewhere, in no particular order.</summary>
     public IEnumerable<Replica> Replicas => _byId.Values.SelectMany(topic => topic.All);
 
+    /// <summary>What followers report to their leaders of this broker's memory. The broker sets it.</summary>
+    internal Func<long> FindFreeStateBytes { get; set; } = static () => -1;
+
     /// <summary>
     /// The partition, or null if this broker does not lead it, its topic is unknown, or its log could not be opened
     /// (then the image names this broker as leader, and the answer is KAFKA_STORAGE_ERROR).

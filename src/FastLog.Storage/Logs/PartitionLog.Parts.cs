@@ -84,6 +84,15 @@ public sealed partial class PartitionLog
     /// <inheritdoc cref="LogProducers.ExpireProducers"/>
     public int ExpireProducers(long expirationMs) => Producers.ExpireProducers(expirationMs);
 
+    /// <summary>Whether the log keeps state for a producer.</summary>
+    internal bool KnowsProducer(long producerId)
+    {
+        using (Set.InMemory())
+        {
+            return Producers.Table.Find(producerId) is not null;
+        }
+    }
+
     /// <inheritdoc cref="LogProducers.ProducerSnapshotAt"/>
     public byte[] ProducerSnapshotAt(long offset) => Producers.ProducerSnapshotAt(offset);
 

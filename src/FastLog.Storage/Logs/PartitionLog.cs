@@ -146,6 +146,9 @@ public sealed partial class PartitionLog
 
     internal LogProducers Producers { get; }
 
+    /// <summary>How many producers it keeps state for. It takes no lock, so it may be a moment behind.</summary>
+    internal int ProducersCount => Producers.Table.Count;
+
     internal LogRolls Rolls { get; }
 
     /// <summary>

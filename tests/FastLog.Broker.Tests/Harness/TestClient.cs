@@ -23,11 +23,14 @@ internal sealed class TestClient : IDisposable
         _socket.Connect(endPoint);
     }
 
+    /// <summary>The client id of what <see cref="Send"/> sends.</summary>
+    public string ClientId { get; set; } = "test";
+
     /// <summary>Sends a request and decodes its response.</summary>
     public TResponse Send<TResponse>(IRequest<TResponse> request, short version)
         where TResponse : IResponse, new()
     {
-        SendOnly(Frame(request, version));
+        SendOnly(Frame(request, version, ClientId));
         return Receive<TResponse>(request.ApiKey, version);
     }
 

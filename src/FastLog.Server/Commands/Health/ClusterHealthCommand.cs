@@ -63,6 +63,6 @@ internal static class ClusterHealthCommand
     private static bool AllowsRestart(CheckReport report) =>
         report.Checks.All(check => check.Status == HealthStatus.Ok || (check.Status == HealthStatus.Warning
             && (check.Name is TableChecks.Name or StoredConfigsCheck.Name or SaturationCheck.Name or GroupChecks.Name
-                    or LimitChecks.CapacityName or LimitChecks.ThrottleName
+                    or LimitChecks.CapacityName or LimitChecks.ThrottleName or ClientStateCheck.Name
                 || BacklogCheck.FindAdvice(check.Name) is not null)));
 }

@@ -1,0 +1,13 @@
+namespace FastLog.Cluster.Health;
+
+/// <summary>What health checks say of a broker whose heap fills with producer ids, groups and the like.</summary>
+internal static class ClientStateCheck
+{
+    public const string Name = "client-state";
+
+    public static HealthCheck Of(string problem) => HealthCheck.Warning(
+        Name,
+        problem,
+        "Have that client reuse its producers, transactional ids and groups, or give the broker more memory. To free "
+        + "some, lower producer.id.expiration.ms or transactional.id.expiration.ms, or delete unused groups.");
+}

@@ -1,0 +1,102 @@
+using FastLog.Broker.Memory;
+using FastLog.Platform.Memory;
+
+namespace FastLog.Broker.Tests.Memory;
+
+public sealed class StateLedgerTests
+{
+    private const long HeapBytes = 1L << 30;
+    private const int StepBytes = 100_000;
+
+    private readonly StateLedger _ledger = new(new StateCensus(HeapBytes));
+
+    private double UsedRatio => (double)_ledger.UsedBytes / _ledger.Census.BoundBytes;
+
+    [Fact]
+    public void The_largest_stops_first_and_nobody_passes_the_bound()
+    {
+        Fill(_ => ("leak", "leaking"));
+        Assert.Equal(4.0 / 5, UsedRatio, 0.001);
+        Fill(number => ("leak", $"client {number}"));
+        Assert.Equal(8.0 / 9, UsedRatio, 0.001);
+        Fill(number => ($"topic {number}", $"other client {number}"));
+        Assert.InRange(UsedRatio, 0.999, 1);
+    }
+
+    [Fact]
+    public void A_client_that_spreads_over_ever_new_names_stops_before_the_others()
+    {
+        Fill(number => ($"topic {number}", "leaking"));
+
+        Assert.Equal(8.0 / 9, UsedRatio, 0.001);
+        Assert.True(_ledger.Admits(Topic("topic 1"), "other", StepBytes));
+    }
+
+    [Fact]
+    public void A_client_counts_for_less_when_entries_go_and_is_forgotten_with_the_last()
+    {
+        _ledger.Add(StateKind.Producers, Topic("t"), "client", "host", 4000);
+        _ledger.Follow(CensusOf(4000));
+        Assert.Equal((4000, 4000), (_ledger.UsedBytes, _ledger.LargestClients(1)[0].Bytes));
+        _ledger.Follow(CensusOf(1000));
+        Assert.Equal((1000, 1000), (_ledger.UsedBytes, _ledger.LargestClients(1)[0].Bytes));
+        _ledger.Follow(CensusOf(0));
+        Assert.Empty(_ledger.LargestClients(1));
+    }
+
+    [Fact]
+    public void Only_the_largest_clients_are_kept()
+    {
+        const int Count = 3 * StateLedger.ClientsKeptMax;
+        for (var i = 0; i < Count; i++)
+        {
+            _ledger.Add(StateKind.Producers, Topic("t"), $"client {i}", "host", i == 2000 ? 5 : 1);
+        }
+
+        Assert.Equal(2 * StateLedger.ClientsKeptMax, _ledger.LargestClients(Count).Count);
+        _ledger.Follow(CensusOf(Count + 4));
+        Assert.Equal(StateLedger.ClientsKeptMax, _ledger.LargestClients(Count).Count);
+        Assert.Equal("client 2000", _ledger.LargestClients(1)[0].Client.Name);
+    }
+
+    [Theory]
+    [InlineData(16, 50, 3, 562)]
+    [InlineData(25, 50, 3, 0)] // The other broker has stopped already.
+    [InlineData(16, 16, 3, 0)] // No other shard has a replica here.
+    [InlineData(1, 50, 3, 1000)]
+    [InlineData(0, 50, 3, 0)]
+    [InlineData(50, 50, 1, 0)]
+    public void Room_stays_free_for_the_shards_of_a_broker_that_stops(int led, int hosted, int brokers, long bytes) =>
+        Assert.Equal(bytes, StateBound.FailoverBytes(1000, led, hosted, partitionsCount: 50, brokers));
+
+    [Theory]
+    [InlineData("billing", "billing")]
+    [InlineData("console-consumer-4711", "console-consumer-*")]
+    [InlineData("app-fe3c9a70-1b2c", "app-*")]
+    [InlineData("ab3c9a70-1b2c", "*")]
+    [InlineData("service12", "service*")]
+    [InlineData("s3-sink", "s*")]
+    [InlineData("", "")]
+    public void Made_up_names_have_one_family(string name, string family)
+    {
+        Assert.Equal(family, NameFamily.Of(name));
+        Assert.Equal(family, NameFamily.Of(family));
+    }
+
+    private static Holder Topic(string name) => Holder.Of(StateKind.Producers, name);
+
+    private static StateCensus CensusOf(int bytes)
+    {
+        var census = new StateCensus(HeapBytes);
+        census.Add(StateKind.Producers, "t", bytes, bytesEach: 1);
+        return census;
+    }
+
+    private void Fill(Func<int, (string Topic, string Client)> next)
+    {
+        for (var i = 0; next(i) is var (topic, client) && _ledger.Admits(Topic(topic), client, StepBytes); i++)
+        {
+            _ledger.Add(StateKind.Producers, Topic(topic), client, "host", StepBytes);
+        }
+    }
+}
