@@ -480,6 +480,22 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: fastlog_client_state_used_ratio{job="fastlog",instance="a"}
+        values: 0.1x9 0.6x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogClientStateHigh
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, instance: a }
+            exp_annotations:
+              summary: "Clients are filling the memory of a."
+              action: "Run 'fastlog cluster health', which names the topic or group and the client."
+              runbook: faults.md#clients-fill-the-memory
+
+  - interval: 1m
+    input_series:
       - series: fastlog_certificate_remaining_seconds{job="fastlog",instance="a",listener="SSL"}
         values: 1210200-60x70
     promql_expr_test:

@@ -287,6 +287,16 @@ groups:
           action: "Raise LimitNOFILE, or cap clients that leak connections with max.connections.per.ip."
           runbook: operations.md#file-descriptors-run-out
 
+      - alert: FastLogClientStateHigh
+        expr: fastlog_client_state_used_ratio > 0.5
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Clients are filling the memory of {{ $labels.instance }}."
+          action: "Run 'fastlog cluster health', which names the topic or group and the client."
+          runbook: faults.md#clients-fill-the-memory
+
       - alert: FastLogCertificateExpiring
         expr: fastlog_certificate_remaining_seconds < 14 * 86400
         for: 15m
