@@ -9,25 +9,16 @@ public sealed partial class ConsumerGroup
     internal bool MustResolveSubscriptions(Turn turn) =>
         turn.Topics.Version != _topicsVersionResolved || turn.NowMs >= _resolveAgainAtMs;
 
-    /// <summary>Whether regular expressions may be matched again, which costs much.</summary>
-    internal bool MayMatchRegexes(Turn turn) =>
-        turn.NowMs - SubscriptionResolver.RegexIntervalMs >= _regexesMatchedAtMs;
-
-    /// <summary>The group's subscriptions were resolved: its records agree with the topics of this turn.</summary>
+    /// <summary>The group's records agree with the topics of this turn, as far as its expressions are matched.
+    /// </summary>
     /// <param name="turn">The turn.</param>
-    /// <param name="withRegexes">Whether regular expressions were matched anew.</param>
-    internal void OnSubscriptionsResolved(Turn turn, bool withRegexes)
+    /// <param name="scans">How far that is. A group that the turn has made takes them over from its draft.</param>
+    internal void OnSubscriptionsResolved(Turn turn, RegexScans scans)
     {
+        State.Scans = scans;
+        scans.Follow(State);
         _topicsVersionResolved = turn.Topics.Version;
-        if (withRegexes || State.Regexes.Count == 0)
-        {
-            _regexesMatchedAtMs = turn.NowMs;
-            _resolveAgainAtMs = turn.NowMs + SubscriptionResolver.RefreshIntervalMs;
-        }
-        else
-        {
-            _resolveAgainAtMs = _regexesMatchedAtMs + SubscriptionResolver.RegexIntervalMs;
-        }
+        _resolveAgainAtMs = scans.NextMs(turn) ?? (turn.NowMs + SubscriptionResolver.RefreshIntervalMs);
     }
 
     /// <summary>The session of one of the group's members.</summary>

@@ -14,7 +14,6 @@ public sealed partial class ConsumerGroup : Group
     private readonly MemberSessions _sessions;
     private long _topicsVersionResolved = -1;
     private long _resolveAgainAtMs;
-    private long _regexesMatchedAtMs = long.MinValue;
 
     internal ConsumerGroup(string id, ConsumerProtocol protocol)
         : base(id)

@@ -33,19 +33,19 @@ public sealed partial class ConsumerProtocol
             return false;
         }
 
-        var withRegexes = group.MayMatchRegexes(turn);
-        if (SubscriptionResolver.IsOutdated(group.State, turn, withRegexes))
+        group.State.Scans.GoOn(group.State, turn);
+        if (SubscriptionResolver.IsOutdated(group.State, turn))
         {
             return true;
         }
 
-        group.OnSubscriptionsResolved(turn, withRegexes);
+        group.OnSubscriptionsResolved(turn, group.State.Scans);
         return false;
     }
 
     /// <summary>Writes a member's metadata, and a new target assignment if that or the topics call for one.</summary>
     private void UpdateMember(
-        Turn turn, GroupDraft draft, string memberId, MemberMetadata metadata, bool withRegexes, bool needsEpoch = false)
+        Turn turn, GroupDraft draft, string memberId, MemberMetadata metadata, bool needsEpoch = false)
     {
         var before = draft.State.Find(memberId);
         if (before is null || !before.Metadata.Equals(metadata))
@@ -56,8 +56,14 @@ public sealed partial class ConsumerProtocol
         var isDue = needsEpoch || before is null || !before.Metadata.SubscribesLike(metadata)
             || before.Metadata.ServerAssignor != metadata.ServerAssignor
             || (before.Metadata.RackId ?? "") != (metadata.RackId ?? "");
+        if (isDue)
+        {
+            draft.State.Scans.Outdate();
+        }
+
+        draft.State.Scans.GoOn(draft.State, turn);
         var epoch = draft.State.GroupEpoch;
-        MoveEpoch(isDue, turn, draft, withRegexes);
+        MoveEpoch(isDue, turn, draft);
         if (draft.State.GroupEpoch > epoch)
         {
             var cause = before is null ? RebalanceCause.Joined
@@ -78,9 +84,9 @@ public sealed partial class ConsumerProtocol
     /// <summary>
     /// Resolves the group's subscriptions, and moves its epoch by one if that is due or its topics have changed.
     /// </summary>
-    private void MoveEpoch(bool isDue, Turn turn, GroupDraft draft, bool withRegexes)
+    private void MoveEpoch(bool isDue, Turn turn, GroupDraft draft)
     {
-        var moves = SubscriptionResolver.Update(draft, turn, withRegexes) || isDue;
+        var moves = SubscriptionResolver.Update(draft, turn) || isDue;
 
         // The hash also covers the racks of replicas, which matter only to members that have a rack.
         var hash = SubscriptionResolver.HashOf(draft.State, turn);
@@ -92,7 +98,7 @@ public sealed partial class ConsumerProtocol
             draft.Write(ConsumerRecords.GroupEpoch(draft.GroupId, draft.State.GroupEpoch + (moves ? 1 : 0), hash));
         }
 
-        turn.OnAppended(appended => FindGroup(draft.GroupId)?.OnSubscriptionsResolved(appended, withRegexes));
+        turn.OnAppended(appended => FindGroup(draft.GroupId)?.OnSubscriptionsResolved(appended, draft.State.Scans));
     }
 
     /// <summary>A static member comes back, under another id as a rule, and gets all that it had.</summary>
@@ -134,7 +140,7 @@ public sealed partial class ConsumerProtocol
             return;
         }
 
-        MoveEpoch(isDue: true, turn, draft, withRegexes: false);
+        MoveEpoch(isDue: true, turn, draft);
         draft.Commit(turn);
     }
 }

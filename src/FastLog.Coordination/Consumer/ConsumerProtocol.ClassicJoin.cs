@@ -74,7 +74,7 @@ public sealed partial class ConsumerProtocol
         }
 
         var metadata = MetadataOf(origin, request, subscription!, known?.Metadata);
-        UpdateMember(turn, draft, memberId, metadata, group.MayMatchRegexes(turn));
+        UpdateMember(turn, draft, memberId, metadata);
         var joined = draft.State.Find(memberId)!;
         var step = Reconcile(
             turn, draft.State, joined, group, ref draft!, EmbeddedProtocol.OwnedOf(subscription!, turn.Topics), Standing.Returning);

@@ -36,7 +36,7 @@ public sealed partial class ConsumerProtocol
         var metadata = MergeMetadata(known?.Metadata ?? MemberMetadata.None, origin, request);
         var refused = known is null && state.Members.Count >= Context.Options.ConsumerMembersMax
             ? Refusal.Full(Context.Options.ConsumerMembersMax)
-            : CheckRegex(turn, metadata, known?.Metadata);
+            : CheckRegex(metadata, known?.Metadata);
         if (refused is not null)
         {
             return refused;
@@ -55,7 +55,7 @@ public sealed partial class ConsumerProtocol
                 TakeOver(draft, known!, memberId);
             }
 
-            UpdateMember(turn, draft, memberId, metadata, group?.MayMatchRegexes(turn) ?? true, needsEpoch);
+            UpdateMember(turn, draft, memberId, metadata, needsEpoch);
             state = draft.State;
         }
 
@@ -151,7 +151,7 @@ public sealed partial class ConsumerProtocol
         }
     });
 
-    private static Refusal? CheckRegex(Turn turn, MemberMetadata metadata, MemberMetadata? before)
+    private static Refusal? CheckRegex(MemberMetadata metadata, MemberMetadata? before)
     {
         if (!metadata.HasRegex || metadata.TopicRegex == before?.TopicRegex)
         {
@@ -159,16 +159,11 @@ public sealed partial class ConsumerProtocol
         }
 
         var regex = metadata.TopicRegex!;
-        if (TopicPattern.TryParse(regex, out _, out var reason))
-        {
-            reason = SubscriptionResolver.TryResolve(regex, turn) is null ? "too expensive for so many topics" : null;
-        }
-
-        return reason is null
+        return TopicPattern.TryParse(regex, out _, out var reason)
             ? null
             : new Refusal(
                 ErrorCode.InvalidRegularExpression,
-                $"SubscribedTopicRegex `{regex}` is not a valid regular expression: {reason}.");
+                $"SubscribedTopicRegex `{RegexScans.Shown(regex)}` is not a valid regular expression: {reason}.");
     }
 
     /// <summary>

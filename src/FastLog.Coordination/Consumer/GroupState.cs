@@ -23,6 +23,7 @@ internal sealed partial class GroupState
         _staticMembers = new(StringComparer.Ordinal);
         _targets = new(StringComparer.Ordinal);
         _regexes = new(StringComparer.Ordinal);
+        Scans = new RegexScans();
         Topics = SubscribedTopics.None;
         Holders = new PartitionHolders();
     }
@@ -39,6 +40,7 @@ internal sealed partial class GroupState
         _targets = new(other._targets, StringComparer.Ordinal);
         _regexes = new(other._regexes, StringComparer.Ordinal);
         MayDescribe = other.MayDescribe;
+        Scans = other.Scans;
         Topics = other.Topics;
         Holders = other.Holders.Clone();
     }
@@ -65,6 +67,9 @@ internal sealed partial class GroupState
     /// <summary>Which topics expressions may match: those that the member may know of who was last heard. Null for all.
     /// Not in the group's records.</summary>
     public Func<string, bool>? MayDescribe { get; set; }
+
+    /// <summary>How far its expressions are matched. Not in the group's records, and shared with its clones.</summary>
+    public RegexScans Scans { get; set; }
 
     /// <summary>The topics the group subscribes to, as they were when its epoch was last considered.</summary>
     public SubscribedTopics Topics { get; private set; }
@@ -104,19 +109,9 @@ internal sealed partial class GroupState
         return names;
     }
 
-    /// <summary>Whether a member has the regular expression.</summary>
-    public bool UsesRegex(string regex)
-    {
-        foreach (var member in _members.Values)
-        {
-            if (member.Metadata.TopicRegex == regex)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
+    /// <summary>The regular expressions that members subscribe to.</summary>
+    public HashSet<string> CollectRegexes() =>
+        [.. _members.Values.Where(member => member.Metadata.HasRegex).Select(member => member.Metadata.TopicRegex!)];
 
     /// <summary>Whether every member has its part of the target assignment, and nothing else.</summary>
     public bool IsReconciled => _members.Values.All(member => member.IsReconciledTo(AssignmentEpoch));

@@ -1,4 +1,3 @@
-using FastLog.Coordination.Runtime;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -86,7 +85,4 @@ internal sealed record ResolvedRegex(IReadOnlySet<string> Topics, long Version, 
         : this(new HashSet<string>(topics, StringComparer.Ordinal), version, timestampMs)
     {
     }
-
-    /// <summary>An expression that matches no topic there is.</summary>
-    public static ResolvedRegex Nothing(Turn turn) => new([], turn.Topics.Version, turn.WallMs);
 }

@@ -32,7 +32,8 @@ internal abstract class PatternNode
     /// <summary>One after the other; without parts, the empty string.</summary>
     public sealed class Sequence(IReadOnlyList<PatternNode> parts) : PatternNode
     {
-        public IReadOnlyList<PatternNode> Parts { get; } = parts;
+        /// <summary>Without the empty ones, which a repetition would visit again and again.</summary>
+        public IReadOnlyList<PatternNode> Parts { get; } = [.. parts.Where(part => part.Size > 0)];
 
         public override long Size { get; } = parts.Sum(part => part.Size);
 

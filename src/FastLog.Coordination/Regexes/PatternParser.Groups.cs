@@ -8,7 +8,8 @@ internal sealed partial class PatternParser
         _scanner.Take();
         if (++_nesting > TopicPattern.NestingMax)
         {
-            throw new PatternSyntaxException("expression nests too deeply");
+            throw new PatternSyntaxException(
+                $"expression nests too deeply: the limit is {TopicPattern.NestingMax} levels");
         }
 
         var outerFlags = _flags;

@@ -17,9 +17,9 @@ internal sealed partial class PatternParser(string pattern)
 
     public PatternNode Parse()
     {
-        if (pattern.Length > TopicPattern.LengthMax)
+        if (pattern.Length > TopicPattern.CharsMax)
         {
-            throw TooLarge();
+            throw TooLarge($"{TopicPattern.CharsMax} characters");
         }
 
         var root = ParseChoice();
@@ -28,10 +28,12 @@ internal sealed partial class PatternParser(string pattern)
             throw new PatternSyntaxException("unexpected )");
         }
 
-        return root.Size < TopicPattern.SizeMax ? root : throw TooLarge();
+        return root.Size <= TopicPattern.InstructionsMax
+            ? root
+            : throw TooLarge($"{TopicPattern.InstructionsMax} characters and operators, with repetitions written out");
     }
 
-    private static PatternSyntaxException TooLarge() => new("expression too large");
+    private static PatternSyntaxException TooLarge(string limit) => new($"expression too large: the limit is {limit}");
 
     private PatternNode ParseChoice()
     {

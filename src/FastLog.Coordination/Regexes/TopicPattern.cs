@@ -4,8 +4,8 @@ namespace FastLog.Coordination.Regexes;
 
 /// <summary>
 /// A regular expression over topic names, as SubscribedTopicRegex carries it (KIP-848): RE2's syntax in the flavour of
-/// RE2/J. Parsing and matching take time and memory bounded by <see cref="LengthMax"/>, <see cref="NestingMax"/>,
-/// <see cref="SizeMax"/> and the length of the name, whatever the pattern. Immutable; safe for any number of threads.
+/// RE2/J. Parsing and matching take time and memory bounded by <see cref="CharsMax"/>, <see cref="NestingMax"/>,
+/// <see cref="InstructionsMax"/> and the length of the name, whatever the pattern. Immutable; safe for threads.
 /// </summary>
 /// <remarks>
 /// .NET's <c>RegexOptions.NonBacktracking</c> cannot take this engine's place, for two reasons. Its syntax is another
@@ -14,19 +14,19 @@ namespace FastLog.Coordination.Regexes;
 /// cannot be bounded from outside: <c>(a|b)*a(a|b){900}</c> takes it half a second for one name, during which all
 /// groups of a shard would wait.
 /// </remarks>
-public sealed class TopicPattern
+public sealed partial class TopicPattern
 {
-    /// <summary>UTF-16 units that a pattern may have.</summary>
-    public const int LengthMax = 4_096;
-
     /// <summary>How deep its parentheses may nest.</summary>
     public const int NestingMax = 200;
 
+    /// <summary>UTF-16 units that a pattern may have: as many as the key of its record holds.</summary>
+    internal const int CharsMax = short.MaxValue;
+
     /// <summary>
-    /// Instructions that a pattern may compile to, about one per character and counted repetition of it. To match a name
-    /// takes at most that many steps per character of the name.
+    /// Instructions that a pattern may compile to, about one per character and counted repetition of it. The longest
+    /// list of names fits.
     /// </summary>
-    public const int SizeMax = 2_048;
+    internal const int InstructionsMax = 40_000;
 
     private readonly PatternProgram _program;
 
@@ -68,8 +68,7 @@ public sealed class TopicPattern
     public bool Matches(string topicName)
     {
         ArgumentNullException.ThrowIfNull(topicName);
-        var unbounded = long.MaxValue;
-        return _program.Matches(topicName, ref unbounded)!.Value;
+        return NewMatcher().Matches(topicName);
     }
 
     /// <summary>
@@ -83,11 +82,16 @@ public sealed class TopicPattern
     public bool TryMatch(string topicName, ref long stepsLeft, out bool isMatch)
     {
         ArgumentNullException.ThrowIfNull(topicName);
-        var matches = _program.Matches(topicName, ref stepsLeft);
-        isMatch = matches ?? false;
-        return matches is not null;
+        var matcher = NewMatcher();
+        var (matches, suffice) = (matcher.Matches(topicName), matcher.StepsCount <= stepsLeft);
+        isMatch = matches && suffice;
+        stepsLeft = suffice ? stepsLeft - matcher.StepsCount : 0;
+        return suffice;
     }
 
     /// <summary>The pattern as it was given.</summary>
     public override string ToString() => Pattern;
+
+    /// <summary>A matcher for many names, which gets faster with each.</summary>
+    internal PatternMatcher NewMatcher() => new(_program);
 }

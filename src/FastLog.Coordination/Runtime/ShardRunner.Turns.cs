@@ -13,6 +13,7 @@ public sealed partial class ShardRunner<TShard>
     // The turn whose batch waits for the disk. The state does not show its records yet, so no other turn may run.
     private Turn? _appending;
     private bool _isInTurn;
+    private long _silentUntilMs = long.MinValue;
 
     // The last append that waited for the disk. It may reach the log although its turn was given up.
     private Task _lastAppend = Task.CompletedTask;
@@ -89,6 +90,11 @@ public sealed partial class ShardRunner<TShard>
 
     private Ready Complete(Turn turn)
     {
+        if (turn.Warning is { } warning)
+        {
+            _options.Logger.LogWarning("{Log}: {Warning}", _log, warning);
+        }
+
         if (turn.Records.Count == 0 && turn.Marker is null)
         {
             return AnswersOf(turn);
@@ -180,8 +186,27 @@ public sealed partial class ShardRunner<TShard>
         return _log.TryWaitUntilDurable(answers, _endOffset) ? default : new Ready(answers, ErrorCode.None);
     }
 
+    /// <summary>Whether a limit may be logged now. Every request may reach it again.</summary>
+    private bool TryBeginSilence()
+    {
+        var nowMs = _options.Clock.NowMs;
+        var isDue = nowMs >= _silentUntilMs;
+        _silentUntilMs = isDue ? nowMs + TimeSpan.MillisecondsPerMinute : _silentUntilMs;
+        return isDue;
+    }
+
     private Ready Refuse(Turn turn, ErrorCode error)
     {
+        // Most clients get UNKNOWN_SERVER_ERROR for this, and ask again at once.
+        if (error == ErrorCode.MessageTooLarge && TryBeginSilence())
+        {
+            _options.Logger.LogWarning(
+                "{Log}: a request is refused, because its {Count} record(s) exceed max.message.bytes or segment.bytes "
+                + "of this topic. Raise that limit for groups or transactions of very many topics or members",
+                _log,
+                turn.Records.Count);
+        }
+
         // What a deadline is to do must happen in the end, even if its records cannot be written now.
         turn.Due?.Repeat(turn.NowMs + RefusedDeadlineDelayMs);
         if (turn.Refusal is { } refusal)

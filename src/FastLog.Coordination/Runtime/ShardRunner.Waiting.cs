@@ -51,7 +51,7 @@ public sealed partial class ShardRunner<TShard>
             {
                 if (!IsActive || _waiting.Count >= WaitingCountMax)
                 {
-                    ready = ready with { Error = IsActive ? ErrorCode.CoordinatorNotAvailable : _refusal };
+                    ready = ready with { Error = IsActive ? RefuseWaiting() : _refusal };
                 }
                 else if (IsBusy || _waiting.Count > 0)
                 {
@@ -80,6 +80,19 @@ public sealed partial class ShardRunner<TShard>
         }
 
         return true;
+    }
+
+    private ErrorCode RefuseWaiting()
+    {
+        if (TryBeginSilence())
+        {
+            _options.Logger.LogWarning(
+                "{Log}: requests are refused, because the limit of {Count} that wait for the disk is reached",
+                _log,
+                WaitingCountMax);
+        }
+
+        return ErrorCode.CoordinatorNotAvailable;
     }
 
     private void Resume(Turn turn, Task<(ErrorCode Error, long EndOffset)> append)

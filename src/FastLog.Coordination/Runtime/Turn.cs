@@ -61,6 +61,9 @@ public sealed class Turn
     /// <summary>The deadline that this turn runs; null when it runs none.</summary>
     internal Deadline? Due { get; set; }
 
+    /// <summary>What the operator should know of this turn, for the broker's log; null as a rule.</summary>
+    internal string? Warning { get; set; }
+
     /// <summary>The <see cref="OnRefused"/> action, or null.</summary>
     internal Action<Turn, ErrorCode>? Refusal => _onRefused;
 

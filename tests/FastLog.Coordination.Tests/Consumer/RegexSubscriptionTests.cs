@@ -55,17 +55,15 @@ public sealed class RegexSubscriptionTests
     }
 
     [Fact]
-    public void A_pattern_that_costs_too_much_over_all_topics_is_refused()
+    public void A_pattern_with_many_repetitions_is_cheap_over_names_that_are_alike()
     {
         for (var i = 0; i < 1_000; i++)
         {
             _runner.Topics = _runner.Topics.With(i + new string('a', 200), 1);
         }
 
-        var refused = _runner.Beat(Regex("m1", "[0-9]+(a?){200}b"));
-
-        Assert.Equal(ErrorCode.InvalidRegularExpression, refused.ErrorCode);
-        Assert.EndsWith("too expensive for so many topics.", refused.ErrorMessage, StringComparison.Ordinal);
+        Assert.Empty(_runner.Accept(Regex("m1", "[0-9]+(a?){200}b")).Assigned()!.Topics);
+        Assert.Empty(_runner.Warnings);
         Assert.Equal(1_000, _runner.Accept(Regex("m1", "[0-9]+a{200}")).Assigned()!.Count);
     }
 

@@ -24,6 +24,19 @@ internal sealed class StubTopics : IGroupTopics
         return null;
     }
 
+    /// <summary>Topics of one partition each.</summary>
+    public static StubTopics Of(IEnumerable<string> names)
+    {
+        var topics = new StubTopics();
+        foreach (var name in names)
+        {
+            var id = new Guid(topics._byName.Count + 1, 0, 0, new byte[8]);
+            topics._byName[name] = new GroupTopic(id, name, 1, false);
+        }
+
+        return topics;
+    }
+
     /// <summary>The same with a topic of so many partitions; 0 deletes it.</summary>
     public StubTopics With(string name, int partitionsCount, bool isInternal = false)
     {

@@ -35,6 +35,9 @@ internal sealed class TurnRunner
     /// <summary>The records of the last turn.</summary>
     public IReadOnlyList<CoordinatorRecord> LastRecords { get; private set; } = [];
 
+    /// <summary>What turns gave to the broker's log.</summary>
+    public List<string> Warnings { get; } = [];
+
     /// <summary>The next append is refused.</summary>
     public bool RefusesNext { get; set; }
 
@@ -45,6 +48,7 @@ internal sealed class TurnRunner
         var turn = new Turn(NowMs, Topics);
         decide(turn);
         LastRecords = [.. turn.Records];
+        Warnings.AddRange(turn.Warning is { } warning ? [warning] : []);
         if (RefusesNext && turn.Records.Count > 0)
         {
             RefusesNext = false;

@@ -3,7 +3,6 @@ using FastLog.Coordination.Tests.Simulation;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FastLog.Coordination.Tests.Groups;
 
@@ -35,7 +34,7 @@ internal sealed class GroupBench : IDisposable
         Runner = new ShardRunner<GroupShard>(
             Shard,
             Log,
-            new ShardRunnerOptions("groups", CompressionType.None, new SteadyClock(Time), Time, NullLogger.Instance));
+            new ShardRunnerOptions("groups", CompressionType.None, new SteadyClock(Time), Time, Logger));
         if (isLoaded)
         {
             Runner.Load(CancellationToken.None);
@@ -45,6 +44,8 @@ internal sealed class GroupBench : IDisposable
     public GroupCoordinatorOptions Options { get; }
 
     public ManualClock Time { get; } = new();
+
+    public RecordingLogger Logger { get; } = new();
 
     public SimulatedLog Log { get; }
 

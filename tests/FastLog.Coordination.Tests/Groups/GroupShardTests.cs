@@ -2,11 +2,25 @@ using FastLog.Coordination.Runtime;
 using FastLog.Coordination.Tests.Simulation;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using Microsoft.Extensions.Logging;
 
 namespace FastLog.Coordination.Tests.Groups;
 
 public sealed class GroupShardTests
 {
+    [Fact]
+    public void Records_that_are_too_large_for_the_log_give_one_warning_that_names_the_limit()
+    {
+        using var bench = new GroupBench();
+        for (var i = 0; i < 2; i++)
+        {
+            bench.RefuseNext(ErrorCode.MessageTooLarge);
+            Assert.Equal(ErrorCode.InvalidCommitOffsetSize, bench.Commit());
+        }
+
+        Assert.Contains("max.message.bytes", Assert.Single(bench.Logger.Of(LogLevel.Warning)));
+    }
+
     [Fact]
     public void Nothing_is_taken_before_the_log_is_read()
     {

@@ -52,7 +52,9 @@ public sealed class TopicPatternFuzzTests
             var witness = WitnessPattern.Random(random, depth: 3);
             if (!TopicPattern.TryParse(witness.Text, out var compiled, out var reason))
             {
-                Assert.True(reason is "bad repetition operator" or "expression too large", $"seed {seed} {witness.Text}: {reason}");
+                Assert.True(
+                    reason.Split(':')[0] is "bad repetition operator" or "expression too large",
+                    $"seed {seed} {witness.Text}: {reason}");
                 continue;
             }
 
@@ -79,12 +81,14 @@ public sealed class TopicPatternFuzzTests
             var random = new Random(seed);
             var pattern = WitnessPattern.Random(random, depth: 2, hasCounts: false).Text;
             Assert.True(TopicPattern.TryParse(pattern, out var compiled, out var reason), $"seed {seed} {pattern}: {reason}");
+            var matcher = compiled.NewMatcher();
             var witness = new Regex($@"\A(?:{pattern})\z", RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
             for (var i = 0; i < 12; i++)
             {
                 var name = string.Concat(Enumerable.Range(0, random.Next(7)).Select(_ => "abA1-"[random.Next(5)]));
                 var expected = witness.IsMatch(name);
                 Assert.True(expected == compiled.Matches(name), $"seed {seed}: {pattern} on '{name}', expected {expected}");
+                Assert.True(expected == matcher.Matches(name), $"seed {seed}: {pattern} on '{name}' after other names");
             }
         }
     }
@@ -142,7 +146,7 @@ public sealed class TopicPatternFuzzTests
     [Fact]
     public void A_budget_bounds_a_pattern_over_all_topics()
     {
-        Assert.True(TopicPattern.TryParse("(.*){1,300}b", out var costly, out _));
+        Assert.True(TopicPattern.TryParse("(.*){1,300}a{200}b", out var costly, out _));
         Assert.True(TopicPattern.TryParse("orders-.*|payments-[0-9]+", out var usual, out _));
         var names = Enumerable.Range(0, 10_000).Select(i => $"orders-{i}" + new string('a', 200)).ToList();
         Assert.InRange(NamesWithin(costly, names), 0, 100);

@@ -163,8 +163,6 @@ public sealed class TopicPatternTests
     [InlineData("(a{100}){11}", "bad repetition operator")]
     [InlineData("((a{100}){100}){100}", "bad repetition operator")]
     [InlineData("(((a*){1000,})*){2}", "bad repetition operator")]
-    [InlineData("[a-z]{1000}[a-z]{1000}[a-z]{1000}", "expression too large")]
-    [InlineData("(.{0,100}.{0,100}.{0,100}.{0,100}){10}", "expression too large")]
     [InlineData("(?=a)", "invalid or unsupported Perl syntax")]
     [InlineData("(?!a)", "invalid or unsupported Perl syntax")]
     [InlineData("(?<=a)", "invalid named capture")]
@@ -211,11 +209,14 @@ public sealed class TopicPatternTests
     {
         Check("x{0,1000}", new string('x', 1_000), true);
         Check("x{0,1000}", new string('x', 1_001), false);
-        Check(new string('a', TopicPattern.SizeMax - 1), new string('a', TopicPattern.SizeMax - 1), true);
+        Check(new string('a', TopicPattern.CharsMax), new string('a', TopicPattern.CharsMax), true);
         Check(new string('(', TopicPattern.NestingMax) + "a" + new string(')', TopicPattern.NestingMax), "a", true);
-        Refused(new string('a', TopicPattern.SizeMax), "expression too large");
-        Refused("[" + new string('a', TopicPattern.LengthMax) + "]", "expression too large");
-        Refused(new string('(', TopicPattern.NestingMax + 1), "expression nests too deeply");
+        const string TooLarge =
+            "expression too large: the limit is 40000 characters and operators, with repetitions written out";
+        Refused(string.Concat(Enumerable.Repeat("[a-z]{1000}", 40)) + "a", TooLarge);
+        Refused($"({string.Concat(Enumerable.Repeat(".{0,100}", 21))}){{10}}", TooLarge);
+        Refused(new string('a', TopicPattern.CharsMax + 1), "expression too large: the limit is 32767 characters");
+        Refused(new string('(', TopicPattern.NestingMax + 1), "expression nests too deeply: the limit is 200 levels");
     }
 
     [Fact]

@@ -4,7 +4,7 @@ using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
 using FastLog.Testing;
-using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Logging;
 
 namespace FastLog.Coordination.Tests.Runtime;
 
@@ -13,6 +13,7 @@ public sealed class ShardRunnerTests : IDisposable
 {
     private readonly ManualClock _time = new();
     private readonly SimulatedLog _log = new();
+    private readonly RecordingLogger _logger = new();
     private readonly ShardRunner<CounterShard> _runner;
     private long _countMax = long.MaxValue;
 
@@ -23,7 +24,7 @@ public sealed class ShardRunnerTests : IDisposable
     }
 
     private ShardRunnerOptions Options =>
-        new("counters", CompressionType.None, new SteadyClock(_time), _time, NullLogger.Instance);
+        new("counters", CompressionType.None, new SteadyClock(_time), _time, _logger);
 
     public void Dispose() => _runner.Dispose();
 
@@ -253,6 +254,21 @@ public sealed class ShardRunnerTests : IDisposable
         Assert.Equal(ErrorCode.NotCoordinator, Assert.Single(begun).Error);
         Assert.Equal(ErrorCode.NotCoordinator, Assert.Single(queued).Error);
         Assert.Null(shards.Progress.Oldest.Subject);
+    }
+
+    [Fact]
+    public void Too_many_turns_that_wait_for_the_disk_give_one_warning_that_names_the_limit()
+    {
+        _log.Thawed = new TaskCompletionSource().Task;
+        for (var i = 0; i <= 65_536; i++)
+        {
+            Assert.Empty(Add("a"));
+        }
+
+        Assert.All(
+            [Add("a"), Add("a")],
+            answers => Assert.Equal(ErrorCode.CoordinatorNotAvailable, Assert.Single(answers).Error));
+        Assert.Contains("limit of 65536", Assert.Single(_logger.Of(LogLevel.Warning)));
     }
 
     [Fact]
