@@ -13,8 +13,8 @@ public sealed class Deadline(DeadlineQueue queue, Action<Turn> action)
     /// <summary>When it happens, in milliseconds since 1970; null when it is not set.</summary>
     public long? AtMs => _atMs;
 
-    /// <summary>The time of the entry in the queue that stands for this one; the queue's own.</summary>
-    internal long? QueuedAtMs { get; set; }
+    /// <summary>Where it stands in the queue, which alone changes this. The number orders equal times.</summary>
+    internal (long AtMs, long Number)? Place { get; set; }
 
     /// <summary>Sets it, or puts it off, or brings it forward.</summary>
     /// <param name="atMs">When, in milliseconds since 1970.</param>
@@ -25,7 +25,11 @@ public sealed class Deadline(DeadlineQueue queue, Action<Turn> action)
     }
 
     /// <summary>Unsets it, so that it does not happen.</summary>
-    public void Clear() => _atMs = null;
+    public void Clear()
+    {
+        _atMs = null;
+        queue.Follow(this);
+    }
 
     /// <summary>The log refused what the deadline's turn wrote: it happens again, unless it was set anew.</summary>
     /// <param name="atMs">When, in milliseconds since 1970.</param>

@@ -1,53 +1,63 @@
 namespace FastLog.Coordination.Runtime;
 
 /// <summary>
-/// The deadlines of a shard. A deadline that is put off keeps its place in the queue until its old time comes and is
-/// moved only then, so the queue has about one entry for each deadline, however often they are put off.
+/// The deadlines of a shard: one entry for each that is set. A deadline that is put off keeps its place in the queue
+/// until its old time comes, and is moved only then. One that is cleared or brought forward leaves its place at once,
+/// because that time may be weeks away.
 /// </summary>
 public sealed class DeadlineQueue
 {
-    private readonly PriorityQueue<Deadline, long> _queue = new();
+    private readonly SortedSet<Deadline> _queue =
+        new(Comparer<Deadline>.Create(static (one, other) => one.Place!.Value.CompareTo(other.Place!.Value)));
+
+    private long _lastNumber;
 
     /// <summary>
     /// When to call <see cref="TakeDue"/> next, in milliseconds since 1970; null when no deadline is set. May be too
     /// early, but is never too late.
     /// </summary>
-    public long? NextMs => _queue.TryPeek(out _, out var atMs) ? atMs : null;
+    public long? NextMs => _queue.Min?.Place!.Value.AtMs;
 
     /// <summary>Takes the next deadline whose time has come; null when there is none.</summary>
     /// <param name="nowMs">The time, in milliseconds since 1970.</param>
     internal Deadline? TakeDue(long nowMs)
     {
-        while (_queue.TryPeek(out var deadline, out var queuedAtMs) && queuedAtMs <= nowMs)
+        while (_queue.Min is { } deadline && deadline.Place!.Value.AtMs <= nowMs)
         {
-            _queue.Dequeue();
-            if (deadline.QueuedAtMs != queuedAtMs)
+            Remove(deadline);
+            if (deadline.AtMs <= nowMs)
             {
-                // It was brought forward: another entry stood for it.
-                continue;
+                return deadline;
             }
 
-            deadline.QueuedAtMs = null;
-            if (deadline.AtMs is { } atMs)
-            {
-                if (atMs <= nowMs)
-                {
-                    return deadline;
-                }
-
-                Follow(deadline);
-            }
+            Follow(deadline);
         }
 
         return null;
     }
 
+    /// <summary>A deadline was set or cleared.</summary>
     internal void Follow(Deadline deadline)
     {
-        if (deadline.AtMs is { } atMs && (deadline.QueuedAtMs is not { } queuedAtMs || atMs < queuedAtMs))
+        if (deadline.AtMs >= deadline.Place?.AtMs)
         {
-            deadline.QueuedAtMs = atMs;
-            _queue.Enqueue(deadline, atMs);
+            return;
+        }
+
+        Remove(deadline);
+        if (deadline.AtMs is { } atMs)
+        {
+            deadline.Place = (atMs, ++_lastNumber);
+            _queue.Add(deadline);
+        }
+    }
+
+    private void Remove(Deadline deadline)
+    {
+        if (deadline.Place is not null)
+        {
+            _queue.Remove(deadline);
+            deadline.Place = null;
         }
     }
 }

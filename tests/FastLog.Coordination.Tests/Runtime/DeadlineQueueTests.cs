@@ -64,6 +64,18 @@ public sealed class DeadlineQueueTests
     }
 
     [Fact]
+    public void One_that_is_cleared_or_brought_forward_leaves_nothing_behind()
+    {
+        var (cleared, early) = (Named("a"), Named("b"));
+        cleared.Set(20);
+        cleared.Clear();
+        early.Set(30);
+        early.Set(10);
+        RunUntil(10);
+        Assert.Null(_queue.NextMs);
+    }
+
+    [Fact]
     public void One_may_be_set_again_while_it_happens()
     {
         Deadline deadline = null!;

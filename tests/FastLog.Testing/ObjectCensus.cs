@@ -1,0 +1,80 @@
+using System.Collections;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+
+namespace FastLog.Testing;
+
+/// <summary>
+/// Counts all that some objects keep alive, by walking their fields. So it also sees a table, queue or timer that no
+/// test knows of. Nothing may change the objects meanwhile. Static fields are not walked.
+/// </summary>
+public sealed class ObjectCensus
+{
+    private const BindingFlags OwnFields =
+        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
+    private readonly Dictionary<string, long> _counts = [];
+    private readonly Dictionary<Type, List<(FieldInfo Field, string? Name)>> _fields = [];
+
+    /// <summary>Counts now.</summary>
+    /// <param name="roots">Where the walk begins.</param>
+    /// <param name="isOutside">What is not counted or entered, such as a simulated disk.</param>
+    public ObjectCensus(IEnumerable<object> roots, Func<object, bool> isOutside)
+    {
+        var seen = new HashSet<object>(ReferenceEqualityComparer.Instance);
+        var open = new Queue<(object? Value, string Holder)>(roots.Select(root => ((object?)root, "root")));
+        while (open.TryDequeue(out var next))
+        {
+            if (next.Value is not { } value || value is MemberInfo or Assembly or Thread or Pointer
+                || isOutside(value) || !(value is ValueType || seen.Add(value)))
+            {
+                continue;
+            }
+
+            // An array counts by its length, so a queue of numbers shows too.
+            _counts[next.Holder] = this[next.Holder] + ((value as Array)?.LongLength ?? 1);
+            foreach (var element in value is Array array && MayRefer(array.GetType().GetElementType()!)
+                ? array
+                : (IEnumerable)Array.Empty<object>())
+            {
+                open.Enqueue((element, next.Holder));
+            }
+
+            foreach (var (field, name) in FieldsOf(value.GetType()))
+            {
+                open.Enqueue((field.GetValue(value), name ?? next.Holder));
+            }
+        }
+    }
+
+    /// <summary>The objects and array elements that a field holds, named as <c>Type._field</c>.</summary>
+    public long this[string holder] => _counts.GetValueOrDefault(holder);
+
+    /// <summary>Names each field that holds more than it did in an earlier census.</summary>
+    public List<string> GrownSince(ObjectCensus earlier) =>
+    [
+        .. _counts.Where(count => count.Value > earlier[count.Key])
+            .Select(count => $"{count.Key}: {earlier[count.Key]} -> {count.Value}"),
+    ];
+
+    private static bool MayRefer(Type type) => !type.IsPointer && !type.IsFunctionPointer && (!type.IsValueType
+        || (bool)typeof(RuntimeHelpers).GetMethod(nameof(RuntimeHelpers.IsReferenceOrContainsReferences))!
+            .MakeGenericMethod(type).Invoke(null, null)!);
+
+    // The insides of .NET's collections have no name: they count for the field of ours that holds them.
+    private List<(FieldInfo Field, string? Name)> FieldsOf(Type type)
+    {
+        if (!_fields.TryGetValue(type, out var fields))
+        {
+            var isOurs = type.Namespace?.StartsWith("FastLog", StringComparison.Ordinal) == true;
+            _fields[type] = fields =
+            [
+                .. type.GetFields(OwnFields).Where(field => MayRefer(field.FieldType))
+                    .Select(field => (field, isOurs ? $"{type.Name}.{field.Name}" : null)),
+                .. type.BaseType is { } inherited ? FieldsOf(inherited) : [],
+            ];
+        }
+
+        return fields;
+    }
+}
