@@ -73,7 +73,6 @@ internal sealed class FetchOperation(
         _expired = limits.MaxWaitMs <= 0;
         _timed = false;
         _waitLeftMs = limits.MaxWaitMs;
-        _reads.Clear();
         _cold = context.Connection.State is ConnectionState state
             ? state.ColdReads ??= ColdReads.For(context.Connection, wheel)
             : ColdReads.For(context.Connection, wheel);
@@ -147,6 +146,7 @@ internal sealed class FetchOperation(
         _context = default;
         _session = default;
         (_cold, _line) = (null, null);
+        _reads.Clear();
         pool.Return(this);
     }
 

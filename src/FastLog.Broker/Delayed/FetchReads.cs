@@ -1,3 +1,4 @@
+using System.Buffers;
 using FastLog.Broker.Authorization;
 using FastLog.Broker.FetchSessions;
 using FastLog.Broker.Requests;
@@ -13,11 +14,11 @@ namespace FastLog.Broker.Delayed;
 /// <summary>The partitions of one fetch and what was read of each; reused from fetch to fetch.</summary>
 internal sealed class FetchReads
 {
-    // One huge request shall not occupy memory for ever.
-    private const int ReadsKeptMax = 4096;
-    private const int ReadsInitially = 8;
+    // Any pooled fetch may get the next sweep of a large session, so they share the large arrays.
+    private const int ReadsKeptMax = 256;
+    private const int ReadsInitially = 16;
 
-    private PartitionRead[] _reads = new PartitionRead[ReadsInitially];
+    private PartitionRead[] _reads = [];
     private int _count;
     private int _checkedCount;
     private Pass _pass;
@@ -62,7 +63,10 @@ internal sealed class FetchReads
     {
         if (_count == _reads.Length)
         {
-            Array.Resize(ref _reads, _count * 2);
+            var larger = ArrayPool<PartitionRead>.Shared.Rent(Math.Max(ReadsInitially, _count * 2));
+            All.CopyTo(larger);
+            GiveBack();
+            _reads = larger;
         }
 
         _reads[_count++] = new PartitionRead
@@ -113,13 +117,17 @@ internal sealed class FetchReads
     /// <summary>Forgets everything; leases must have been released or handed on.</summary>
     public void Clear()
     {
-        Array.Clear(_reads, 0, _count);
-        _count = _checkedCount = 0;
-        _pass = default;
         if (_reads.Length > ReadsKeptMax)
         {
-            _reads = new PartitionRead[ReadsInitially];
+            GiveBack();
         }
+        else
+        {
+            Array.Clear(_reads, 0, _count);
+        }
+
+        _count = _checkedCount = 0;
+        _pass = default;
     }
 
     /// <summary>
@@ -262,6 +270,13 @@ internal sealed class FetchReads
     private static ErrorCode WhyMissing(in FetchTarget target, ReplicaRegistry replicas) => target.Topic is { } topic
         ? replicas.WhyMissing(topic, target.PartitionIndex)
         : replicas.WhyMissing(target.TopicId, target.PartitionIndex);
+
+    private void GiveBack()
+    {
+        Array.Clear(_reads, 0, _count);
+        ArrayPool<PartitionRead>.Shared.Return(_reads);
+        _reads = [];
+    }
 
     private int FindFirst(FetchTarget? inTurn)
     {
