@@ -74,7 +74,8 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
             loggers.CreateLogger<Logins>(),
             time);
         node.FindKeyProblems = _logins.FindKeyProblems;
-        var controller = new ControllerService(node, this, _authorizer, _levels, channels, _logins, time);
+        var warnings = new LimitWarnings(loggers.CreateLogger<LimitWarnings>(), time);
+        var controller = new ControllerService(node, this, _authorizer, _levels, channels, _logins, warnings, time);
         _controller = controller.Local;
         node.Channel.Local = controller.AnswerOwnAsync;
         if (config.ControllerListeners.Count > 0)

@@ -1,12 +1,13 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
+using FastLog.Broker.Loggers;
 using FastLog.Platform;
 
 namespace FastLog.Broker.FetchSessions;
 
 /// <summary>
 /// All incremental fetch sessions of this broker, at most <c>max.incremental.fetch.session.cache.slots</c>. A session
-/// that has not been used for two minutes, or an unprivileged one when a follower needs the slot, makes room; when
+/// that has not been used for two minutes, or an unprivileged one when a follower needs its room, gives way; when
 /// none can, the fetcher is answered session id 0 and goes on sending full requests (KIP-227). A fetcher
 /// whose connection broke opens a new session and never ends the old one, so idle ones also go while there is room.
 /// </summary>
@@ -17,11 +18,17 @@ public sealed class FetchSessionCache(int slotsMax, TimeProvider time)
     // By then the broker has closed the fetcher's connection too, unless connections.max.idle.ms was raised.
     private const long AbandonedAfterMs = 600_000;
 
-    /// <summary>
-    /// Partitions in all sessions together, some 80 MB of memory. Kafka bounds the sessions only; a few requests with
-    /// made-up partitions would fill the memory.
-    /// </summary>
-    internal const int PartitionsMax = 262_144;
+    /// <summary>The least room for partitions, however small the heap is: some 80 MB of memory.</summary>
+    internal const int PartitionsMaxLeast = 262_144;
+
+    // So sessions take at most a twelfth of a larger heap.
+    private const int HeapBytesPerPartition = 4096;
+
+    private const string Consequence =
+        "Some fetchers go on without a session, which costs more network and CPU. Consumers give way to followers";
+
+    private readonly string _slotsWarning =
+        $"All {slotsMax} fetch sessions are in use (max.incremental.fetch.session.cache.slots). {Consequence}";
 
     private readonly Lock _lock = new();
 
@@ -43,13 +50,26 @@ public sealed class FetchSessionCache(int slotsMax, TimeProvider time)
         }
     }
 
+    /// <summary>How large the heap may get.</summary>
+    internal long HeapBytesMax { get; init; }
+
+    /// <summary>Is told when a fetcher goes without a session.</summary>
+    internal LimitWarnings? Warnings { get; init; }
+
+    // In all sessions together. Kafka bounds the sessions only: requests with made-up partitions fill its memory.
+    private long PartitionsMax => Math.Max(PartitionsMaxLeast, HeapBytesMax / HeapBytesPerPartition);
+
+    private string PartitionsWarning =>
+        $"Fetch sessions have reached their limit of {PartitionsMax} partitions, which grows with the broker's memory. "
+        + Consequence;
+
     /// <summary>A new session, or null when there is no slot for it.</summary>
     internal FetchSession? TryCreate(bool usesTopicIds, bool privileged)
     {
         lock (_lock)
         {
             RemoveIdle(_partitionsCount > PartitionsMax / 2 ? EvictableAfterMs : AbandonedAfterMs);
-            if (_sessions.Count >= slotsMax && !TryEvict(privileged))
+            if (slotsMax == 0 || (_sessions.Count >= slotsMax && !TryEvict(FindEvictable(privileged), _slotsWarning)))
             {
                 return null;
             }
@@ -94,8 +114,8 @@ public sealed class FetchSessionCache(int slotsMax, TimeProvider time)
     }
 
     /// <summary>
-    /// Counts the partitions that a session has now; its owner has it locked. False when that is more than there is room
-    /// for: the session is ended.
+    /// Counts the partitions that a session has now; its owner has it locked. Others give way as they do for a
+    /// slot. False when there is no room even so: the session is ended.
     /// </summary>
     internal bool TryResize(FetchSession session)
     {
@@ -114,7 +134,12 @@ public sealed class FetchSessionCache(int slotsMax, TimeProvider time)
 
             _partitionsCount += session.Count - session.CountedPartitions;
             session.CountedPartitions = session.Count;
-            return _partitionsCount <= PartitionsMax || !TryRemove(session.Id);
+            if (_partitionsCount > PartitionsMax && !TryMakeRoom(session))
+            {
+                return !TryRemove(session.Id);
+            }
+
+            return true;
         }
     }
 
@@ -159,23 +184,44 @@ public sealed class FetchSessionCache(int slotsMax, TimeProvider time)
         }
     }
 
-    private bool TryEvict(bool privileged)
+    private bool TryMakeRoom(FetchSession session)
     {
-        FetchSession? victim = null;
-        var nowMs = NowMs();
-        foreach (var (_, session) in _sessions)
+        // Nobody gives way to a session that would not fit even then.
+        var evictable = FindEvictable(session.Privileged).Where(other => other != session);
+        if (_partitionsCount - evictable.Sum(other => other.CountedPartitions) > PartitionsMax)
         {
-            var evictable = nowMs - session.LastUsedMs > EvictableAfterMs || (privileged && !session.Privileged);
-            if (evictable && (victim is null || AgeOf(session).CompareTo(AgeOf(victim)) < 0))
+            Warnings?.Reached(PartitionsWarning);
+            return false;
+        }
+
+        while (_partitionsCount > PartitionsMax)
+        {
+            if (!TryEvict(evictable, PartitionsWarning))
             {
-                victim = session;
+                return false;
             }
         }
 
-        return victim is not null && TryRemove(victim.Id);
-
-        static (long, long) AgeOf(FetchSession session) => (session.LastUsedMs, session.Number);
+        return true;
     }
+
+    private IEnumerable<FetchSession> FindEvictable(bool privileged) => _sessions
+        .Select(entry => entry.Value)
+        .Where(session => (privileged && !session.Privileged) || IsIdle(session));
+
+    /// <summary>Ends the session that was used least recently, and warns unless that one was idle.</summary>
+    private bool TryEvict(IEnumerable<FetchSession> evictable, string warning)
+    {
+        var victim = evictable.MinBy(session => (session.LastUsedMs, session.Number));
+        if (victim is null || !IsIdle(victim))
+        {
+            Warnings?.Reached(warning);
+        }
+
+        return victim is not null && TryRemove(victim.Id);
+    }
+
+    private bool IsIdle(FetchSession session) => NowMs() - session.LastUsedMs > EvictableAfterMs;
 
     private long NowMs() => (long)time.GetElapsedTime(_start).TotalMilliseconds;
 }

@@ -18,7 +18,11 @@ internal static class FetchApis
             broker => new FetchHandler(
                 broker.Node.Replicas,
                 broker.Wheel,
-                new FetchSessionCache(broker.Config.FetchSessionCacheSlotsMax, broker.Time),
+                new FetchSessionCache(broker.Config.FetchSessionCacheSlotsMax, broker.Time)
+                {
+                    HeapBytesMax = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
+                    Warnings = broker.Warnings,
+                },
                 broker.Config.FetchBytesMax,
                 broker.Hints)
             {

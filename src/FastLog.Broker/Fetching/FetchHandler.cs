@@ -88,7 +88,10 @@ internal sealed class FetchHandler : RequestHandler
         }
 
         var asker = isFollower ? context.WithoutQuota() : context;
-        var session = Admit(context, FetchContext.For(request, context.Version, _sessions, isFollower));
+
+        // Anybody can call itself a follower, but only a node's new session may end those of others.
+        var isPrivileged = isFollower && (request.SessionEpoch != 0 || context.CheckCluster() == ErrorCode.None);
+        var session = Admit(context, FetchContext.For(request, context.Version, _sessions, isPrivileged));
         var limits = new FetchLimits(
             request.MinBytes,
             FetchBytesMax(asker, request.MaxBytes),

@@ -65,6 +65,7 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
         : base(node, view, authorizer, loggerConfigs, logins, time)
     {
         Config = config;
+        Warnings = new LimitWarnings(loggers.CreateLogger<LimitWarnings>(), time);
         Controller = controller;
         Hints = new LeaderHints(view);
         Topics = new TopicCreation(controller, view, config);
@@ -89,7 +90,7 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
         History = new BrokerHistory(node, Lags, time);
         Capacity = new CapacityService(this);
         var handlers = ApiTable.CreateHandlers(api => api.OnBrokers?.Invoke(this));
-        var quotas = new ClientQuotas(config.Quotas, time);
+        var quotas = new ClientQuotas(config.Quotas, time, Warnings);
         node.Metadata.Published += delta => quotas.Follow(Quotas.In(delta.After));
         quotas.Follow(Quotas.In(node.Image));
         if (config.HasKafkaMetricNames)
@@ -116,6 +117,7 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
             Traffic = Traffic,
             Racks = Racks,
             Budget = Budget,
+            Warnings = Warnings,
         };
         Counts = new RequestCounts(
             dispatcher.Errors,
@@ -135,7 +137,7 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
         node.Metadata.Published += _ => _hosts.Follow();
         node.FindHostProblems = _hosts.FindProblems;
         Listener.Sockets.FindConnectionLimits = () => LimitsFrom(node.Config);
-        Listener.Sockets.Rates = new ConnectionRates(() => node.Config, () => Quotas.In(node.Image), time)
+        Listener.Sockets.Rates = new ConnectionRates(() => node.Config, () => Quotas.In(node.Image), time, Warnings)
         {
             NamesOf = _hosts.NamesOf,
         };
@@ -143,6 +145,9 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
 
     /// <summary>The configuration that the node started with.</summary>
     public BrokerConfig Config { get; }
+
+    /// <summary>Logs the limits that clients reach without an error.</summary>
+    public LimitWarnings Warnings { get; }
 
     /// <summary>The way to the active controller.</summary>
     public ActiveController Controller { get; }

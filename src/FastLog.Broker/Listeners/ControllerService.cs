@@ -29,11 +29,12 @@ internal sealed class ControllerService : NodeService
         LoggerConfigs loggers,
         ListenerChannels channels,
         Logins logins,
+        LimitWarnings warnings,
         TimeProvider time)
         : base(node, view, authorizer, loggers, logins, time)
     {
         var config = node.LiveConfig.Given;
-        PartitionQuotas = new PartitionQuotas(config.Quotas, () => view.Image, time);
+        PartitionQuotas = new PartitionQuotas(config.Quotas, () => view.Image, time, warnings);
         var apis = config.IsController ? ApiTable.All : [];
         Local = new LocalController(
             () => node.Controller.IsActive,

@@ -1,3 +1,4 @@
+using FastLog.Broker.Loggers;
 using FastLog.Protocol;
 using FastLog.Records;
 
@@ -12,15 +13,18 @@ namespace FastLog.Broker.Producers;
 /// <para>A batch may be refused while earlier ones still wait for their disk. So each has its number on the connection,
 /// and none undoes what is noted of a later one. Callers hold <see cref="Lock"/>.</para>
 /// </summary>
-internal sealed class RefusedBatches
+/// <param name="warnings">Is told when refusals are forgotten too early.</param>
+internal sealed class RefusedBatches(LimitWarnings? warnings = null)
 {
     /// <summary>How long a batch may be in flight: clients give a request up after a minute at most.</summary>
     public const int InFlightMsMax = 60_000;
 
-    private const int CountMax = 16_384;
+    /// <summary>More than the partitions that a broker leads, to all of which one producer may write.</summary>
+    internal const int CountMax = 65_536;
 
     private readonly Dictionary<Key, Refusal> _refusals = [];
     private volatile bool _isEmpty = true;
+    private long _expireAtMs;
 
     public Lock Lock { get; } = new();
 
@@ -101,13 +105,34 @@ internal sealed class RefusedBatches
             return;
         }
 
-        if (_refusals.Count == CountMax)
+        if (refusal.AtMs >= _expireAtMs)
         {
+            Expire(refusal.AtMs);
+        }
+
+        if (_refusals.Count == CountMax && !_refusals.ContainsKey(key))
+        {
+            warnings?.Reached(
+                $"A connection has reached the limit of {CountMax} partitions with refused batches. Its producers may "
+                + "get OUT_OF_ORDER_SEQUENCE_NUMBER");
             _refusals.Clear();
         }
 
         _refusals[key] = refusal;
         _isEmpty = false;
+    }
+
+    // A producer that has moved on to another leader or epoch never takes its refusals back.
+    private void Expire(long nowMs)
+    {
+        _expireAtMs = nowMs + InFlightMsMax;
+        foreach (var (key, refusal) in _refusals)
+        {
+            if (nowMs - refusal.AtMs >= InFlightMsMax)
+            {
+                _refusals.Remove(key);
+            }
+        }
     }
 
     private readonly record struct Key(int TopicHash, int Partition, long ProducerId, short ProducerEpoch);

@@ -1,3 +1,4 @@
+using FastLog.Broker.Loggers;
 using FastLog.Broker.Requests;
 using FastLog.Configs;
 using FastLog.Protocol;
@@ -22,13 +23,13 @@ internal sealed class ClientQuotas
     private readonly QuotaShares<QuotaMeter> _requests;
     private QuotaTable? _table;
 
-    public ClientQuotas(QuotaConfig config, TimeProvider time)
+    public ClientQuotas(QuotaConfig config, TimeProvider time, LimitWarnings warnings)
     {
         _time = time;
         _config = config;
-        _produces = Shares();
-        _fetches = Shares();
-        _requests = Shares();
+        _produces = Shares(warnings);
+        _fetches = Shares(warnings);
+        _requests = Shares(warnings);
     }
 
     /// <summary>Whether any client has a quota: all that is asked for a request while none has.</summary>
@@ -208,6 +209,6 @@ internal sealed class ClientQuotas
             table.Find(key, user, clientId) is { } limit ? new LimitedMeter(shares.Of(limit), limit.PerSecond) : null;
     }
 
-    private QuotaShares<QuotaMeter> Shares() => new(
-        () => new QuotaMeter(_config.WindowsCount, _config.WindowMs), meter => meter.PerSecond(NowMs) <= 0);
+    private QuotaShares<QuotaMeter> Shares(LimitWarnings warnings) => new(
+        () => new QuotaMeter(_config.WindowsCount, _config.WindowMs), meter => meter.PerSecond(NowMs) <= 0, warnings);
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using FastLog.Broker.Loggers;
 using FastLog.Configs;
 using FastLog.Network;
 using FastLog.Security.Quotas;
@@ -12,12 +13,14 @@ namespace FastLog.Broker.Quotas;
 /// <param name="config">The configuration in force.</param>
 /// <param name="quotas">The quotas in force.</param>
 /// <param name="time">The clock.</param>
-internal sealed class ConnectionRates(Func<BrokerConfig> config, Func<QuotaTable> quotas, TimeProvider time)
+/// <param name="warnings">Is told when there are too many addresses.</param>
+internal sealed class ConnectionRates(
+    Func<BrokerConfig> config, Func<QuotaTable> quotas, TimeProvider time, LimitWarnings? warnings = null)
     : IConnectionRates
 {
     // Addresses of an attacker are many; those that come last then share one count.
     private readonly QuotaShares<QuotaMeter> _addresses = new(
-        () => Meter(config()), meter => meter.PerSecond(NowMs(time)) <= 0);
+        () => Meter(config()), meter => meter.PerSecond(NowMs(time)) <= 0, warnings);
 
     private readonly QuotaMeter _all = Meter(config());
 

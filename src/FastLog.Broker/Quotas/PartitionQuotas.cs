@@ -1,3 +1,4 @@
+using FastLog.Broker.Loggers;
 using FastLog.Broker.Requests;
 using FastLog.Configs;
 using FastLog.Metadata.Images;
@@ -18,12 +19,12 @@ internal sealed class PartitionQuotas
     private readonly TimeProvider _time;
     private readonly QuotaShares<TokenBucket> _buckets;
 
-    public PartitionQuotas(QuotaConfig config, Func<MetadataImage> image, TimeProvider time)
+    public PartitionQuotas(QuotaConfig config, Func<MetadataImage> image, TimeProvider time, LimitWarnings warnings)
     {
         _image = image;
         _time = time;
         var fillMs = config.ControllerWindowsCount * config.ControllerWindowMs;
-        _buckets = new(() => new TokenBucket(fillMs), bucket => bucket.IsFull(NowMs));
+        _buckets = new(() => new TokenBucket(fillMs), bucket => bucket.IsFull(NowMs), warnings);
     }
 
     private long NowMs => (long)_time.GetElapsedTime(0).TotalMilliseconds;

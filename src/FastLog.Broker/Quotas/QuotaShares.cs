@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using FastLog.Broker.Loggers;
 using FastLog.Security.Quotas;
 
 namespace FastLog.Broker.Quotas;
@@ -10,7 +11,8 @@ namespace FastLog.Broker.Quotas;
 /// </summary>
 /// <param name="make">Begins to count for a party.</param>
 /// <param name="isIdle">Whether a count says nothing any more.</param>
-internal sealed class QuotaShares<T>(Func<T> make, Func<T, bool> isIdle)
+/// <param name="warnings">Is told when parties share a count.</param>
+internal sealed class QuotaShares<T>(Func<T> make, Func<T, bool> isIdle, LimitWarnings? warnings = null)
     where T : class
 {
     /// <summary>How many parties are told apart.</summary>
@@ -18,6 +20,10 @@ internal sealed class QuotaShares<T>(Func<T> make, Func<T, bool> isIdle)
 
     // To look at all parties for each new one would cost more than their requests do.
     private const int PartiesPerLook = 100;
+
+    private static readonly string Warning =
+        $"A quota has reached its limit of {PartiesMax} users, client ids or addresses that are active at once. "
+        + "All further ones share one allowance, so they are throttled sooner";
 
     private readonly ConcurrentDictionary<(string? User, string? ClientId), T> _parties = new();
     private readonly T _others = make();
@@ -47,6 +53,7 @@ internal sealed class QuotaShares<T>(Func<T> make, Func<T, bool> isIdle)
 
             if (_parties.Count >= PartiesMax)
             {
+                warnings?.Reached(Warning);
                 return _others;
             }
 

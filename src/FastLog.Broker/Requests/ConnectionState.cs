@@ -89,7 +89,7 @@ internal sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princ
     public bool MustAskWhoLeads { get; set; }
 
     /// <summary>The batches that the client is to send again. Threads of disks note them too.</summary>
-    public RefusedBatches Refused { get; } = new();
+    public RefusedBatches Refused { get; init; } = new();
 
     /// <summary>The produces that cannot be appended yet.</summary>
     public ProduceLine Line { get; } = new();

@@ -1,7 +1,9 @@
 using System.Buffers;
 using FastLog.Broker.Authentication;
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Loggers;
 using FastLog.Broker.Memory;
+using FastLog.Broker.Producers;
 using FastLog.Broker.Quotas;
 using FastLog.Broker.Racks;
 using FastLog.Network;
@@ -38,6 +40,9 @@ public sealed class RequestDispatcher : IRequestProcessor
 
     /// <summary>Bounds what clients pile up; null where nothing does.</summary>
     internal StateBudget? Budget { get; init; }
+
+    /// <summary>Logs the limits that connections reach.</summary>
+    internal LimitWarnings? Warnings { get; init; }
 
     /// <summary>Creates a dispatcher over the given handlers, one per API. Everybody may ask everything.</summary>
     public RequestDispatcher(IReadOnlyCollection<RequestHandler> handlers)
@@ -79,6 +84,7 @@ public sealed class RequestDispatcher : IRequestProcessor
             Traffic = Traffic,
             Racks = Racks,
             Budget = Budget,
+            Refused = new RefusedBatches(Warnings),
         };
         if (listener is not null)
         {

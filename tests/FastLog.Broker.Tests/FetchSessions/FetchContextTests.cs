@@ -1,4 +1,6 @@
+using FastLog.Broker.Delayed;
 using FastLog.Broker.FetchSessions;
+using FastLog.Broker.Loggers;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -133,7 +135,7 @@ public sealed class FetchContextTests
     [Fact]
     public void All_sessions_together_have_room_for_so_many_partitions()
     {
-        var half = Enumerable.Range(0, FetchSessionCache.PartitionsMax / 2).Select(index => ("big", index)).ToArray();
+        var half = Enumerable.Range(0, FetchSessionCache.PartitionsMaxLeast / 2).Select(i => ("big", i)).ToArray();
         var sessions = new FetchSessionCache(slotsMax: 10, TimeProvider.System);
         var first = FetchContext.For(Request(0, 0, half), NamesVersion, sessions, false).Session!;
         var second = FetchContext.For(Request(0, 0, half), NamesVersion, sessions, false).Session!;
@@ -151,9 +153,82 @@ public sealed class FetchContextTests
         Assert.Equal(2, sessions.Count);
     }
 
+    [Fact]
+    public void A_follower_takes_the_room_of_as_few_consumers_as_it_needs_and_the_limit_is_logged_once()
+    {
+        var (clock, logger) = (new ManualClock(), new RecordingLogger());
+        var sessions = new FetchSessionCache(slotsMax: 10, clock) { Warnings = new(logger, clock) };
+        const int Quarter = FetchSessionCache.PartitionsMaxLeast / 4;
+        var consumers = Enumerable.Range(0, 4).Select(_ => OpenWith(Quarter, follower: false)!).ToList();
+        Assert.Empty(logger.Lines);
+
+        var follower = OpenWith(2_000, follower: true)!;
+        Assert.Equal([false, true, true, true], consumers.Select(one => sessions.Find(one.Id) is not null));
+
+        // A consumer ends no session, and neither does a follower that would not fit even then.
+        Assert.Null(OpenWith(Quarter, follower: false));
+        Assert.Null(OpenWith(FetchSessionCache.PartitionsMaxLeast, follower: true));
+        Assert.Equal((4, follower), (sessions.Count, sessions.Find(follower.Id)));
+        Assert.Contains($"limit of {FetchSessionCache.PartitionsMaxLeast} partitions", Assert.Single(logger.Lines));
+
+        FetchSession? OpenWith(int count, bool follower)
+        {
+            var request = new FetchRequest { SessionEpoch = 0 };
+            request.Topics.Add().Partitions.Add(
+                Enumerable.Range(0, count).Select(index => new FetchRequest.FetchPartition { Partition = index }));
+            return FetchContext.For(request, NamesVersion, sessions, follower).Session;
+        }
+    }
+
+    [Fact]
+    public void The_room_for_partitions_follows_the_heap()
+    {
+        var sessions = new FetchSessionCache(slotsMax: 1, TimeProvider.System) { HeapBytesMax = 2L << 30 };
+        var request = Request(0, 0, [.. Enumerable.Range(0, 270_000).Select(index => ("t", index))]);
+
+        Assert.NotNull(FetchContext.For(request, NamesVersion, sessions, false).Session);
+    }
+
+    [Fact]
+    public void Full_slots_are_logged_with_their_key_and_again_after_a_while()
+    {
+        var (clock, logger) = (new ManualClock(), new RecordingLogger());
+        var sessions = new FetchSessionCache(slotsMax: 1, clock) { Warnings = new(logger, clock) };
+        var first = OpenOne()!;
+        Assert.Equal((null, null), (OpenOne(), OpenOne()));
+        Assert.Contains("max.incremental.fetch.session.cache.slots", Assert.Single(logger.Lines));
+
+        clock.Advance(LimitWarnings.Silence);
+        sessions.Find(first.Id);
+
+        Assert.Null(OpenOne());
+        Assert.Equal(2, logger.Lines.Count);
+
+        FetchSession? OpenOne() => FetchContext.For(Request(0, 0, ("t", 0)), NamesVersion, sessions, false).Session;
+    }
+
+    [Fact]
+    public void Sweeps_of_5000_partitions_allocate_nothing()
+    {
+        var session = Open([.. Enumerable.Range(0, 5_000).Select(index => ("t", index))]).Session!;
+        var limits = new FetchLimits(1, 1 << 20, MaxWaitMs: 0, ReadCommitted: false, MayHaveZstd: true);
+        var reads = new FetchReads();
+
+        var bytes = Allocations.OfSteadyState(Sweep, warmUps: 3, rounds: 3);
+
+        Assert.Equal(0, bytes);
+
+        void Sweep()
+        {
+            session.Begin(reads, limits, nowMs: 0);
+            Assert.True(reads.All.Length == 5_000);
+            reads.Clear();
+        }
+    }
+
     [Theory]
     [InlineData(1, 10)]
-    [InlineData(FetchSessionCache.PartitionsMax - 1, 2)]
+    [InlineData(FetchSessionCache.PartitionsMaxLeast - 1, 2)]
     [Trait("Speed", "Slow")]
     public void A_session_whose_fetcher_is_gone_ends_although_slots_are_free(int partitions, int idleMinutesMax)
     {

@@ -53,6 +53,24 @@ public sealed class RefusedBatchesTests
         Assert.Equal(ErrorCode.None, _refused.RefuseBehind("t", 0, Batch(int.MaxValue)));
     }
 
+    [Fact]
+    public void Old_refusals_take_no_room_and_too_many_new_ones_are_logged()
+    {
+        var (logger, batch) = (new RecordingLogger(), Batch(1));
+        var refused = new RefusedBatches(new(logger, new ManualClock()));
+        const int LaterMs = RefusedBatches.InFlightMsMax;
+        refused.Add("old", 0, batch, ErrorCode.NotLeaderOrFollower, nowMs: 0);
+        for (var partition = 0; partition < RefusedBatches.CountMax; partition++)
+        {
+            refused.Add("t", partition, batch, ErrorCode.NotLeaderOrFollower, LaterMs);
+        }
+
+        Assert.True(refused.Has("t", 0, batch, LaterMs));
+        Assert.Empty(logger.Lines);
+        refused.Add("t", RefusedBatches.CountMax, batch, ErrorCode.NotLeaderOrFollower, LaterMs);
+        Assert.Contains("limit of 65536 partitions", Assert.Single(logger.Lines));
+    }
+
     private static RecordBatchHeader Batch(int sequence) =>
         new RecordBatchView(TestBatch.Idempotent(7, 0, sequence, "v")).Header;
 }
