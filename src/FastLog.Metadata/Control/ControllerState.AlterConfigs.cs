@@ -45,7 +45,10 @@ public sealed partial class ControllerState
             if (refusal is null
                 && (records.Count + changes.Count > ConfigsPerRequestMax || textChars + addedChars > ConfigTextCharsPerRequestMax))
             {
-                refusal = new Refusal(ErrorCode.PolicyViolation, "Excessively large number of configs per request.");
+                refusal = new Refusal(
+                    ErrorCode.PolicyViolation,
+                    $"Excessively large number of configs per request. The limit is {ConfigsPerRequestMax}, "
+                    + $"with {ConfigTextCharsPerRequestMax} characters in their values.");
             }
             if (refusal is null)
             {

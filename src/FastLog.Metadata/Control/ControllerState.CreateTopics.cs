@@ -10,8 +10,9 @@ namespace FastLog.Metadata.Control;
 /// <content>CreateTopics.</content>
 public sealed partial class ControllerState
 {
-    private static readonly Refusal TooManyPartitions =
-        new(ErrorCode.PolicyViolation, "Excessively large number of partitions per request.");
+    private static readonly Refusal TooManyPartitions = new(
+        ErrorCode.PolicyViolation,
+        $"Excessively large number of partitions per request. The limit is {PartitionsPerRequestMax}.");
 
     /// <summary>Makes topics. Each is answered for itself: one refused does not keep the others from being
     /// made.</summary>

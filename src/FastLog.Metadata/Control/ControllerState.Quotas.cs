@@ -33,7 +33,9 @@ public sealed partial class ControllerState
                 ?? CheckOperations(entity, alteration.Operations);
             var refusal = reason is not null ? new Refusal(ErrorCode.InvalidRequest, reason)
                 : records.Count + alteration.Operations.Count > ConfigsPerRequestMax
-                    ? new Refusal(ErrorCode.PolicyViolation, "Excessively large number of quotas per request.")
+                    ? new Refusal(
+                        ErrorCode.PolicyViolation,
+                        $"Excessively large number of quotas per request. The limit is {ConfigsPerRequestMax}.")
                 : null;
             if (refusal is null)
             {

@@ -10,7 +10,7 @@ namespace FastLog.Operations.Mirrors;
 internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
 {
     // Half of what the controller allows: a switch must find room for its own.
-    private const int NotesMax = 50_000;
+    private const int NotesMax = 150_000;
 
     // Brokers report no lag for a copy that was complete so lately, although a group may have read on since.
     private const int UnreportedLagMsMax = 3_500;
@@ -53,7 +53,7 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
         {
             var left = await comparison.ApplyAsync().ConfigureAwait(false);
             await link.NoteAsync(ChangedNotes(mirror, groups, look), cancellationToken).ConfigureAwait(false);
-            return [.. unread, .. left, .. unproven];
+            return [.. unread, .. left, .. unproven, .. NoticeFull(mirror)];
         }
     }
 
@@ -61,6 +61,16 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
     public Task<Comparison> CompareAsync(
         GroupSides sides, List<GroupPositions> groups, MirrorView view, CancellationToken cancellationToken) =>
         CompareAsync(groups, view, new Look(sides, TopicsOf(view), view.Mirror), cancellationToken);
+
+    private static List<Difference> NoticeFull(MirrorDescription mirror) => mirror.Notes.Count < NotesMax
+        ? []
+        :
+        [
+            new(
+                $"the mirror has reached its limit of {NotesMax} entries of sync state, and no longer remembers which "
+                + "offsets it has copied for further groups and topics; spread the topics over several mirrors",
+                DifferenceKind.Notice),
+        ];
 
     private static HashSet<string> TopicsOf(MirrorView view) =>
         [.. view.Copying.Where(view.HasSource).Select(topic => topic.Name)];

@@ -18,7 +18,8 @@ public sealed class CreatePartitionsTests
             "The topic t currently has 2 partition(s); -1 would not be an increase."
         },
         {
-            new("t", 10_003), ErrorCode.PolicyViolation, "Excessively large number of partitions per request."
+            new("t", 10_003), ErrorCode.PolicyViolation,
+            "Excessively large number of partitions per request. The limit is 10000."
         },
         {
             new("t", 4, [[1, 2]]), ErrorCode.InvalidReplicaAssignment,

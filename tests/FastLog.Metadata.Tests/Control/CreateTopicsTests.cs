@@ -39,11 +39,12 @@ public sealed class CreateTopicsTests
         },
         {
             "too many partitions", new() { Name = "t", PartitionsCount = 10_001 }, ErrorCode.PolicyViolation,
-            "Excessively large number of partitions per request."
+            "Excessively large number of partitions per request. The limit is 10000."
         },
         {
             "most partitions there can be", new() { Name = "t", PartitionsCount = int.MaxValue },
-            ErrorCode.PolicyViolation, "Excessively large number of partitions per request."
+            ErrorCode.PolicyViolation,
+            "Excessively large number of partitions per request. The limit is 10000."
         },
         {
             "no replicas", new() { Name = "t", ReplicationFactor = 0 }, ErrorCode.InvalidReplicationFactor,

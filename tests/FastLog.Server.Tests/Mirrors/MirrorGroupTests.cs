@@ -50,6 +50,19 @@ public sealed class MirrorGroupTests : TwoSites
     }
 
     [Fact]
+    public async Task A_mirror_whose_notes_are_full_names_the_limit_and_still_copies_offsets()
+    {
+        await StartMirroringAsync();
+        var notes = Enumerable.Range(0, 150_000).Select(index => new MirrorNotes("x.").Set($"{index}"));
+        await MirrorNotes.WriteAsync(Here.Admin, Site.MirrorName, notes, CancellationToken.None);
+
+        await Source.CommitAsync(1);
+
+        await Here.UntilNoticeAsync("limit of 150000 entries");
+        await Here.UntilCommittedAsync(1);
+    }
+
+    [Fact]
     public async Task A_promotion_waits_for_a_transaction_that_holds_only_the_first_offsets_of_a_group()
     {
         await StartMirroringAsync();

@@ -88,5 +88,6 @@ internal static class NodeFiles
             .Where(file => file.Exists)
             .OrderBy(file => file.FullName, StringComparer.Ordinal)
             .Select(file => string.Create(
-                CultureInfo.InvariantCulture, $"{file.Length,12} {file.LastWriteTimeUtc:u} {file.FullName}\n")));
+                CultureInfo.InvariantCulture, $"{file.Length,12} {file.LastWriteTimeUtc:u} {file.FullName}\n"))
+            .Prepend($"This list has at most {ListedFilesMax} files.\n"));
 }
