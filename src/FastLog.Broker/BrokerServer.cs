@@ -12,6 +12,7 @@ using FastLog.Broker.Nodes;
 using FastLog.Broker.Requests;
 using FastLog.Broker.Schemas;
 using FastLog.Cluster;
+using FastLog.Cluster.Node;
 using FastLog.Configs;
 using FastLog.Metadata.Configs;
 using FastLog.Metadata.Control;
@@ -68,6 +69,11 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
         _authorizer = config.Authorization.IsEnabled
             ? new Authorizer(config.Authorization, () => node.Image, loggers)
             : null;
+        if (_authorizer is not null)
+        {
+            SecurityChange.Follow(node.Metadata, _authorizer.Follow);
+        }
+
         _logins = new Logins(
             () => node.Config,
             new MetadataUsers(() => node.Image, config.DelegationTokens.Secret, time),

@@ -30,7 +30,7 @@ public static class ImageText
             text.Append(CultureInfo.InvariantCulture, $"controller {controller.Id} {controller.IncarnationId} ");
             text.AppendJoin(' ', controller.EndPoints).Append(' ').AppendJoin(' ', controller.Features).Append('\n');
         }
-        text.AppendJoin('\n', image.Kept.Keys.Order(StringComparer.Ordinal)).Append('\n');
+        text.AppendJoin('\n', image.Kept.Keys).Append('\n');
         foreach (var (resource, values) in image.Configs.OrderBy(config => config.Key.ToString(), StringComparer.Ordinal))
         {
             text.Append(CultureInfo.InvariantCulture, $"config {resource} {Of(values)}\n");

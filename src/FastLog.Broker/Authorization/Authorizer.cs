@@ -1,3 +1,4 @@
+using FastLog.Cluster.Node;
 using FastLog.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Security;
@@ -8,7 +9,7 @@ namespace FastLog.Broker.Authorization;
 
 /// <summary>
 /// Decides by the ACLs of the newest metadata that this node has: an ACL counts as soon as it is known here.
-/// Thread-safe.
+/// The thread that applies the metadata changes the table, so that no request waits for that. Thread-safe.
 /// </summary>
 internal sealed class Authorizer
 {
@@ -16,10 +17,10 @@ internal sealed class Authorizer
     private readonly HashSet<KafkaPrincipal> _superUsers;
     private readonly bool _isFreeWithoutAcl;
     private readonly AuditLog _audit;
-    private readonly Lock _arranging = new();
-    private Arranged _current;
+    private AclTable _acls = AclTable.Empty;
+    private volatile StandardAuthorizer _rules;
 
-    /// <summary>Begins without any ACL.</summary>
+    /// <summary>Begins by denying all but super users.</summary>
     /// <param name="config">Who is a super user, and what holds without an ACL.</param>
     /// <param name="metadata">Gives the newest image.</param>
     /// <param name="loggers">Where decisions are told.</param>
@@ -29,20 +30,18 @@ internal sealed class Authorizer
         _superUsers = [.. config.SuperUsers.Select(Parse)];
         _isFreeWithoutAcl = config.IsFreeWithoutAcl;
         _audit = new AuditLog(loggers);
-        _current = Arrange(metadata());
+        _rules = new StandardAuthorizer(_acls, _superUsers, isFreeWithoutAcl: false);
     }
 
     /// <summary>The newest metadata.</summary>
     public MetadataImage Image => _metadata();
 
-    private StandardAuthorizer Rules
+    /// <summary>Takes each change of the metadata, one at a time and in order. It counts whole or not at all.</summary>
+    public void Follow(SecurityChange change)
     {
-        get
-        {
-            var image = _metadata();
-            var current = Volatile.Read(ref _current);
-            return current.IsOf(image) ? current.Rules : ArrangeAnew();
-        }
+        _acls = change.Acls.Aggregate(_acls, (table, one) => table.With(one.Acl, one.IsAdded));
+        // Before the metadata is read nobody knows which ACLs there are.
+        _rules = new StandardAuthorizer(_acls, _superUsers, _isFreeWithoutAcl && change.After.LastOffset >= 0);
     }
 
     /// <summary>Whether somebody has a right to a resource.</summary>
@@ -54,7 +53,7 @@ internal sealed class Authorizer
     /// tell of.</param>
     public bool Has<TApi>(in Requester who, Right right, string name, TApi api, bool isAsked)
     {
-        var rules = Rules;
+        var rules = _rules;
         var has = AclOperations.Has(rules.OperationsOf(who.Principal, who.Host, right.Resource, name), right.Operation)
             || (right.OrOnCluster is { } operation && AclOperations.Has(OnCluster(rules, who), operation));
         if (has ? _audit.TellsAllowed : isAsked)
@@ -67,45 +66,15 @@ internal sealed class Authorizer
 
     /// <summary>Whether there is any topic that somebody may write to.</summary>
     public bool MayWriteSomewhere(in Requester who) =>
-        Rules.AllowsSomewhere(who.Principal, who.Host, AclOperation.Write, AclResourceType.Topic);
+        _rules.AllowsSomewhere(who.Principal, who.Host, AclOperation.Write, AclResourceType.Topic);
 
     /// <summary>All that somebody may do to a resource, as describing APIs tell it.</summary>
     public int OperationsOf(in Requester who, AclResourceType type, string name) =>
-        Rules.OperationsOf(who.Principal, who.Host, type, name);
+        _rules.OperationsOf(who.Principal, who.Host, type, name);
 
     private static int OnCluster(StandardAuthorizer rules, in Requester who) =>
         rules.OperationsOf(who.Principal, who.Host, AclResourceType.Cluster, AclBinding.ClusterName);
 
     private static KafkaPrincipal Parse(string text) =>
         KafkaPrincipal.Parse(text) ?? throw new ConfigException($"super.users: '{text}' is not a principal");
-
-    private StandardAuthorizer ArrangeAnew()
-    {
-        // Who comes meanwhile waits: what he would be told by the ACLs of before may not hold any more.
-        lock (_arranging)
-        {
-            var image = _metadata();
-            if (!_current.IsOf(image))
-            {
-                Volatile.Write(ref _current, Arrange(image));
-            }
-
-            return _current.Rules;
-        }
-    }
-
-    private Arranged Arrange(MetadataImage image)
-    {
-        // Before the metadata is read nobody knows which ACLs there are.
-        var isRead = IsRead(image);
-        var acls = AclImage.Of(image);
-        return new(acls, isRead, new StandardAuthorizer(acls.Table, _superUsers, _isFreeWithoutAcl && isRead));
-    }
-
-    private static bool IsRead(MetadataImage image) => image.LastOffset >= 0;
-
-    private sealed record Arranged(AclImage Acls, bool IsReadToEnd, StandardAuthorizer Rules)
-    {
-        public bool IsOf(MetadataImage image) => Acls.IsOf(image) && IsReadToEnd == IsRead(image);
-    }
 }

@@ -22,7 +22,6 @@ using FastLog.Broker.Topics;
 using FastLog.Cluster;
 using FastLog.Cluster.Health;
 using FastLog.Configs;
-using FastLog.Metadata.Images;
 using FastLog.Network;
 using FastLog.Records;
 using FastLog.Security.Tls;
@@ -89,10 +88,11 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
         Lags = new LagWatch(node, Coordinators, time);
         History = new BrokerHistory(node, Lags, time);
         Capacity = new CapacityService(this);
+        Quotas = new QuotasInForce(node.Metadata);
         var handlers = ApiTable.CreateHandlers(api => api.OnBrokers?.Invoke(this));
         var quotas = new ClientQuotas(config.Quotas, time, Warnings);
-        node.Metadata.Published += delta => quotas.Follow(Quotas.In(delta.After));
-        quotas.Follow(Quotas.In(node.Image));
+        node.Metadata.Published += _ => quotas.Follow(Quotas.Table);
+        quotas.Follow(Quotas.Table);
         if (config.HasKafkaMetricNames)
         {
             Traffic = new TopicTraffic(() => node.Image);
@@ -131,13 +131,13 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
         var notice = new SilentLeaderNotice(node.NodeId, () => node.Ailments, () => Listener.Sockets.Connections, time);
         node.Metadata.Published += delta => _ = notice.FollowAsync(delta);
         _hosts = new LimitedHosts(
-            () => node.Config.ConnectionsPerHostMaxOverrides.Keys.Concat(Quotas.In(node.Image).Hosts),
+            () => node.Config.ConnectionsPerHostMaxOverrides.Keys.Concat(Quotas.Table.Hosts),
             Dns.GetHostAddressesAsync,
             time);
         node.Metadata.Published += _ => _hosts.Follow();
         node.FindHostProblems = _hosts.FindProblems;
         Listener.Sockets.FindConnectionLimits = () => LimitsFrom(node.Config);
-        Listener.Sockets.Rates = new ConnectionRates(() => node.Config, () => Quotas.In(node.Image), time, Warnings)
+        Listener.Sockets.Rates = new ConnectionRates(() => node.Config, () => Quotas.Table, time, Warnings)
         {
             NamesOf = _hosts.NamesOf,
         };
@@ -177,7 +177,7 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
     public ClientMetricsReceiver Telemetry { get; }
 
     /// <summary>The quotas in the metadata.</summary>
-    public LiveQuotas Quotas { get; } = new();
+    public QuotasInForce Quotas { get; }
 
     /// <summary>Where clients connect.</summary>
     public RequestListener Listener { get; }

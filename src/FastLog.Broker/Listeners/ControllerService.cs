@@ -34,7 +34,7 @@ internal sealed class ControllerService : NodeService
         : base(node, view, authorizer, loggers, logins, time)
     {
         var config = node.LiveConfig.Given;
-        PartitionQuotas = new PartitionQuotas(config.Quotas, () => view.Image, time, warnings);
+        PartitionQuotas = new PartitionQuotas(config.Quotas, new QuotasInForce(node.Metadata), time, warnings);
         var apis = config.IsController ? ApiTable.All : [];
         Local = new LocalController(
             () => node.Controller.IsActive,

@@ -1,7 +1,6 @@
 using FastLog.Broker.Loggers;
 using FastLog.Broker.Requests;
 using FastLog.Configs;
-using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Security.Quotas;
 using TokenBucket = FastLog.Platform.TokenBucket;
@@ -14,14 +13,13 @@ namespace FastLog.Broker.Quotas;
 /// </summary>
 internal sealed class PartitionQuotas
 {
-    private readonly LiveQuotas _quotas = new();
-    private readonly Func<MetadataImage> _image;
+    private readonly QuotasInForce _quotas;
     private readonly TimeProvider _time;
     private readonly QuotaShares<TokenBucket> _buckets;
 
-    public PartitionQuotas(QuotaConfig config, Func<MetadataImage> image, TimeProvider time, LimitWarnings warnings)
+    public PartitionQuotas(QuotaConfig config, QuotasInForce quotas, TimeProvider time, LimitWarnings warnings)
     {
-        _image = image;
+        _quotas = quotas;
         _time = time;
         var fillMs = config.ControllerWindowsCount * config.ControllerWindowMs;
         _buckets = new(() => new TokenBucket(fillMs), bucket => bucket.IsFull(NowMs), warnings);
@@ -43,7 +41,7 @@ internal sealed class PartitionQuotas
     /// <param name="isStrict">Whether what is too much is refused; older clients are only made to wait.</param>
     public PartitionAllowance? For(in RequestContext context, bool isStrict)
     {
-        var limit = _quotas.In(_image()).Find(
+        var limit = _quotas.Table.Find(
             QuotaKeys.ControllerMutationRate, context.Principal.Name, context.Header.ClientId ?? "");
         return limit is { } found
             ? new PartitionAllowance(_buckets.Of(found), found.PerSecond, isStrict, () => NowMs)

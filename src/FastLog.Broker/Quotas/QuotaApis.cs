@@ -13,7 +13,7 @@ internal static class QuotaApis
         Api.OfBrokers(
             ApiKey.DescribeClientQuotas,
             Whole(DescribeConfigs),
-            broker => new DescribeClientQuotasHandler(() => broker.Quotas.In(broker.View.Image))),
+            broker => new DescribeClientQuotasHandler(() => broker.Quotas.Table)),
         Api.Forwarded(
             ApiKey.AlterClientQuotas,
             Whole(AlterConfigs),

@@ -36,12 +36,12 @@ internal static class UnusableConfigs
             from one in Judge(resource.Value, ClientMetricsConfig.OwnValuesOf)
             select ($"client metrics {resource.Key.Name}", one);
         var ofQuotas =
-            from entity in LiveQuotas.Read(image).Entities
-            from key in entity.Value.Keys.Except(QuotaKeys.For(entity.Key))
-            let parts = entity.Key.Parts.Select(part => $"{part.Type} {part.Name ?? "(default)"}")
+            from quota in LiveQuotas.AllIn(image)
+            where !QuotaKeys.For(quota.Entity).Contains(quota.Key)
+            let parts = quota.Entity.Parts.Select(part => $"{part.Type} {part.Name ?? "(default)"}")
             select (
                 $"the quotas of {string.Join(' ', parts)}",
-                new UnusableConfig(key, "", ConfigSource.Unknown, UnusableConfig.UnknownKey));
+                new UnusableConfig(quota.Key, "", ConfigSource.Unknown, UnusableConfig.UnknownKey));
         return ofTopics.Concat(ofGroups).Concat(ofSubscriptions).Concat(ofQuotas);
     }
 

@@ -20,13 +20,13 @@ public sealed partial class ControllerState
     {
         ArgumentNullException.ThrowIfNull(image);
         ArgumentNullException.ThrowIfNull(wanted);
-        var existing = AclImage.RecordsOf(image).Select(AclImage.ToBinding).ToHashSet();
+        var created = new HashSet<AclBinding>();
         var records = new List<MetadataRecord>();
         var results = new List<AclCreation>(wanted.Count);
         foreach (var acl in wanted)
         {
             var refusal = Check(acl) ?? CheckHost(image, acl.Host);
-            if (refusal is null && !existing.Contains(acl))
+            if (refusal is null && !created.Contains(acl) && !image.Kept.Acls.Contains(acl))
             {
                 if (records.Count == AclsPerRequestMax)
                 {
@@ -35,7 +35,7 @@ public sealed partial class ControllerState
                 }
                 else
                 {
-                    existing.Add(acl);
+                    created.Add(acl);
                     records.Add(RecordVersions.Versioned(AclImage.ToRecord(_newId(), acl)));
                 }
             }
@@ -55,8 +55,6 @@ public sealed partial class ControllerState
     {
         ArgumentNullException.ThrowIfNull(image);
         ArgumentNullException.ThrowIfNull(filters);
-        var existing = AclImage.RecordsOf(image).Select(record => (record.Id, Acl: AclImage.ToBinding(record)))
-            .ToList();
         var deleted = new HashSet<Guid>();
         var results = new List<AclDeletion>(filters.Count);
         foreach (var filter in filters)
@@ -70,7 +68,7 @@ public sealed partial class ControllerState
                 continue;
             }
 
-            var matching = existing.Where(entry => filter.Matches(entry.Acl)).ToList();
+            var matching = image.Kept.Acls.Find(filter).ToList();
             deleted.UnionWith(matching.Select(entry => entry.Id));
             results.Add(new AclDeletion(ErrorCode.None, null, [.. matching.Select(entry => entry.Acl)]));
         }

@@ -21,7 +21,6 @@ public sealed partial class ControllerState
     {
         ArgumentNullException.ThrowIfNull(image);
         ArgumentNullException.ThrowIfNull(alterations);
-        var entities = LiveQuotas.Read(image).Entities;
         var records = new List<MetadataRecord>();
         var results = new List<QuotaAlterationResult>(alterations.Count);
         var seen = new HashSet<QuotaEntity>();
@@ -39,13 +38,11 @@ public sealed partial class ControllerState
                 : null;
             if (refusal is null)
             {
-                var before = entities.GetValueOrDefault(entity, new Dictionary<string, double>());
                 records.AddRange(
                     from operation in alteration.Operations
-                    where operation.Value is { } value
-                        ? !before.TryGetValue(operation.Key, out var old) || !old.Equals(value)
-                        : before.ContainsKey(operation.Key)
-                    select RecordVersions.Versioned(Record(entity, operation.Key, operation.Value)));
+                    let record = Record(entity, operation.Key, operation.Value)
+                    where !Nullable.Equals(LiveQuotas.FindReplaced(image, record), operation.Value)
+                    select RecordVersions.Versioned(record));
             }
 
             results.Add(new QuotaAlterationResult(

@@ -63,7 +63,7 @@ public sealed partial class ControllerState
             return refusal;
         }
 
-        return KeptRecords.FindScramCredential(image, deletion.Mechanism, deletion.Name) is null
+        return image.Kept.FindUser(deletion.Mechanism, deletion.Name) is null
             ? new Refusal(ErrorCode.ResourceNotFound, "The user has no such credential.")
             : null;
     }

@@ -114,7 +114,7 @@ public sealed partial class ControllerState
     }
 
     private static IEnumerable<DelegationToken> TokensIn(MetadataImage image) =>
-        image.Kept.Values.OfType<DelegationTokenRecord>().Select(DelegationToken.From);
+        image.Kept.Tokens.Select(DelegationToken.From);
 
     private static Decision<TokenOutcome> Keep(DelegationToken token) =>
         new([RecordVersions.Versioned(token.ToRecord())], new TokenOutcome(ErrorCode.None, token));

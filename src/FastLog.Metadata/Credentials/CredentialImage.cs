@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using FastLog.Metadata.Images;
@@ -8,8 +7,8 @@ using FastLog.Security.Authentication.Scram;
 
 namespace FastLog.Metadata.Credentials;
 
-/// <summary>The SCRAM users and delegation tokens of one image.</summary>
-internal sealed class CredentialImage
+/// <summary>The SCRAM users and delegation tokens of one image. A view that copies nothing.</summary>
+internal sealed class CredentialImage(KeptRecords kept)
 {
     /// <summary>The length of the cluster's secret.</summary>
     public const int SecretBytes = 64;
@@ -19,70 +18,38 @@ internal sealed class CredentialImage
     // The secret is kept as the credential of a user without a name, whom nobody can be, make or delete.
     private const string Nobody = "";
 
-    private readonly Dictionary<(sbyte Mechanism, string Name), ScramCredential> _users = [];
-    private readonly Dictionary<string, DelegationTokenRecord> _tokens = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<(sbyte Mechanism, string TokenId), ScramCredential> _ofTokens = new();
-    private readonly ScramCredential? _pattern;
-    private readonly ScramCredential? _secret;
-
-    /// <summary>Reads them.</summary>
-    /// <param name="kept">The image's records; the view is good as long as they are the same object.</param>
-    public CredentialImage(IReadOnlyDictionary<string, IMetadataRecord> kept)
-    {
-        Source = kept;
-        UserScramCredentialRecord? first = null;
-        foreach (var record in kept.Values)
-        {
-            if (record is UserScramCredentialRecord { Name: Nobody } secret)
-            {
-                _secret = ToCredential(secret);
-            }
-            else if (record is UserScramCredentialRecord user)
-            {
-                _users[(user.Mechanism, user.Name)] = ToCredential(user);
-                first = first is null || string.CompareOrdinal(user.Name, first.Name) < 0 ? user : first;
-            }
-            else if (record is DelegationTokenRecord token)
-            {
-                _tokens[token.TokenId] = token;
-            }
-        }
-
-        _pattern = first is null ? null : _users[(first.Mechanism, first.Name)];
-        // A cluster that was formatted with a user has no secret before another one is added.
-        _secret ??= _pattern;
-    }
-
-    /// <summary>What it was read from.</summary>
-    public IReadOnlyDictionary<string, IMetadataRecord> Source { get; }
+    private static readonly ScramMechanism[] Mechanisms = [ScramMechanism.Sha256, ScramMechanism.Sha512];
 
     /// <summary>All users with their credentials.</summary>
     public IEnumerable<((sbyte Mechanism, string Name) Key, ScramCredential Credential)> Users =>
-        _users.Select(user => (user.Key, user.Value));
+        kept.Users.Where(IsSomebody).Select(user => ((user.Mechanism, user.Name), ToCredential(user)));
 
     /// <summary>All tokens.</summary>
-    public IReadOnlyCollection<DelegationTokenRecord> Tokens => _tokens.Values;
+    public IEnumerable<DelegationTokenRecord> Tokens => kept.Tokens;
 
     /// <summary>The credential of a user, or null.</summary>
     public ScramCredential? FindUser(ScramMechanism mechanism, string name) =>
-        _users.GetValueOrDefault((mechanism.Code, name));
+        kept.FindUser(mechanism.Code, name) is { } user && IsSomebody(user) ? ToCredential(user) : null;
+
+    /// <summary>The credentials of one user, in the order of their mechanisms.</summary>
+    public IEnumerable<UserScramCredentialRecord> Of(string name) =>
+        Mechanisms.Select(mechanism => kept.FindUser(mechanism.Code, name)).OfType<UserScramCredentialRecord>()
+            .Where(IsSomebody);
 
     /// <summary>The token of an id, or null.</summary>
-    public DelegationTokenRecord? FindToken(string id) => _tokens.GetValueOrDefault(id);
+    public DelegationTokenRecord? FindToken(string id) => kept.FindToken(id);
 
     /// <summary>What the holder of a token logs in with: its HMAC as base64 is the password.</summary>
-    public ScramCredential OfToken(ScramMechanism mechanism, string id, byte[] hmac) => _ofTokens.GetOrAdd(
-        (mechanism.Code, id),
-        static (key, made) => ScramCredential.FromPassword(
-            made.Mechanism,
-            Convert.ToBase64String(made.Hmac),
-            Derive(made.Hmac, key.TokenId, SHA256.HashSizeInBytes),
-            ScramMechanism.IterationsMin),
-        (Mechanism: mechanism, Hmac: hmac));
+    public static ScramCredential OfToken(ScramMechanism mechanism, string id, byte[] hmac) =>
+        ScramCredential.FromPassword(
+            mechanism,
+            Convert.ToBase64String(hmac),
+            Derive(hmac, id, SHA256.HashSizeInBytes),
+            ScramMechanism.IterationsMin);
 
     /// <summary>The secret of the cluster, which no client is told; null when it has none yet.</summary>
     public static IMetadataRecord? FindSecret(MetadataImage image) =>
-        KeptRecords.FindScramCredential(image, ScramMechanism.Sha512.Code, Nobody);
+        image.Kept.FindUser(ScramMechanism.Sha512.Code, Nobody);
 
     /// <summary>The record that keeps the secret of the cluster.</summary>
     public static IMetadataRecord ToRecord(byte[] secret) => ScramRecords.Of(
@@ -92,11 +59,16 @@ internal sealed class CredentialImage
     /// nodes and after each start: its salt follows from a secret that only they know.</summary>
     public ScramCredential MakeUp(ScramMechanism mechanism, string name)
     {
-        var secret = _secret?.ServerKey.ToArray() ?? [];
-        var salt = Derive(secret, $"{mechanism.Name} {name}", Math.Min(_pattern?.Salt.Length ?? 16, SaltBytesMax));
+        var first = Mechanisms.Select(one => kept.UsersOf(one.Code).FirstOrDefault(IsSomebody))
+            .OfType<UserScramCredentialRecord>().MinBy(user => user.Name, StringComparer.Ordinal);
+        // A cluster that was formatted with a user has no secret before another one is added.
+        var secret = (kept.FindUser(ScramMechanism.Sha512.Code, Nobody) ?? first)?.ServerKey.ToArray() ?? [];
+        var salt = Derive(secret, $"{mechanism.Name} {name}", Math.Min(first?.Salt.Length ?? 16, SaltBytesMax));
         var key = Derive(secret, name, mechanism.HashBytes);
-        return new ScramCredential(salt, key, key, _pattern?.Iterations ?? ScramMechanism.IterationsMin);
+        return new ScramCredential(salt, key, key, first?.Iterations ?? ScramMechanism.IterationsMin);
     }
+
+    private static bool IsSomebody(UserScramCredentialRecord user) => user.Name != Nobody;
 
     private static ScramCredential ToCredential(UserScramCredentialRecord user) =>
         new(user.Salt, user.StoredKey, user.ServerKey, user.Iterations);

@@ -1,5 +1,8 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using FastLog.Metadata.Images;
+using FastLog.Protocol.Messages;
 using FastLog.Security;
 using FastLog.Security.Authentication;
 using FastLog.Security.Authentication.Scram;
@@ -12,7 +15,9 @@ namespace FastLog.Metadata.Credentials;
 /// <param name="time">The clock.</param>
 public sealed class MetadataUsers(Func<MetadataImage> image, Password? tokenSecret, TimeProvider time) : IScramUsers
 {
-    private CredentialImage _newest = new(image().Kept);
+    // Salting a token's password takes milliseconds, so the result is kept for as long as its record.
+    private readonly ConditionalWeakTable<DelegationTokenRecord, ConcurrentDictionary<sbyte, ScramCredential>>
+        _ofTokens = [];
 
     /// <summary>What tokens are signed with; null for no tokens.</summary>
     public Password? TokenSecret => tokenSecret;
@@ -20,21 +25,7 @@ public sealed class MetadataUsers(Func<MetadataImage> image, Password? tokenSecr
     /// <summary>All tokens.</summary>
     public IEnumerable<DelegationToken> Tokens => Newest.Tokens.Select(DelegationToken.From);
 
-    private CredentialImage Newest
-    {
-        get
-        {
-            var newest = Volatile.Read(ref _newest);
-            var kept = image().Kept;
-            if (!ReferenceEquals(newest.Source, kept))
-            {
-                newest = new CredentialImage(kept);
-                Volatile.Write(ref _newest, newest);
-            }
-
-            return newest;
-        }
-    }
+    private CredentialImage Newest => new(image().Kept);
 
     /// <inheritdoc/>
     public ScramUser Find(ScramMechanism mechanism, string name, bool isToken)
@@ -56,10 +47,7 @@ public sealed class MetadataUsers(Func<MetadataImage> image, Password? tokenSecr
     /// <summary>The mechanisms that a user has a password for, with their iterations; none for who is not
     /// there.</summary>
     public IReadOnlyList<(sbyte Mechanism, int Iterations)> MechanismsOf(string name) =>
-    [
-        .. Newest.Users.Where(user => user.Key.Name == name)
-            .Select(user => (user.Key.Mechanism, user.Credential.Iterations)).OrderBy(user => user.Mechanism),
-    ];
+        [.. Newest.Of(name).Select(user => (user.Mechanism, user.Iterations))];
 
     /// <summary>The names of all users of SCRAM, in order.</summary>
     public IReadOnlyList<string> Names() =>
@@ -91,7 +79,8 @@ public sealed class MetadataUsers(Func<MetadataImage> image, Password? tokenSecr
 
         var token = DelegationToken.From(record);
         return new ScramUser(
-            newest.OfToken(mechanism, id, token.Hmac(tokenSecret)),
+            _ofTokens.GetOrCreateValue(record)
+                .GetOrAdd(mechanism.Code, _ => CredentialImage.OfToken(mechanism, id, token.Hmac(tokenSecret))),
             token.HasExpired(time.GetUtcNow().ToUnixTimeMilliseconds())
                 ? null
                 : new SaslIdentity(token.Owner with { IsTokenAuthenticated = true }, token.ExpiresAtMs));

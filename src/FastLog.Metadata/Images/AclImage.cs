@@ -1,4 +1,3 @@
-using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security.Authorization;
 
@@ -7,16 +6,12 @@ namespace FastLog.Metadata.Images;
 /// <summary>The ACLs of a metadata image. Immutable.</summary>
 public sealed class AclImage
 {
-    private readonly IReadOnlyDictionary<string, IMetadataRecord> _kept;
+    private readonly AclIndex _acls;
 
-    private AclImage(MetadataImage image)
-    {
-        _kept = image.Kept;
-        All = [.. RecordsOf(image).Select(ToBinding)];
-    }
+    private AclImage(MetadataImage image) => _acls = image.Kept.Acls;
 
     /// <summary>The ACLs, in no particular order.</summary>
-    public IReadOnlyList<AclBinding> All { get; }
+    public IReadOnlyList<AclBinding> All => _acls.All;
 
     /// <summary>The same, arranged for being asked what they say.</summary>
     public AclTable Table => field ??= new AclTable(All);
@@ -34,11 +29,26 @@ public sealed class AclImage
     public bool IsOf(MetadataImage image)
     {
         ArgumentNullException.ThrowIfNull(image);
-        return ReferenceEquals(_kept, image.Kept);
+        return ReferenceEquals(_acls, image.Kept.Acls);
     }
 
-    internal static IEnumerable<AccessControlEntryRecord> RecordsOf(MetadataImage image) =>
-        image.Kept.Values.OfType<AccessControlEntryRecord>();
+    /// <summary>The ACLs that come or go.</summary>
+    internal static IEnumerable<(AclBinding Acl, bool IsAdded)> ChangesIn(MetadataDelta delta)
+    {
+        foreach (var (before, after) in delta.ChangesOf<AccessControlEntryRecord>())
+        {
+            var (removed, added) = (before is null ? null : ToBinding(before), after is null ? null : ToBinding(after));
+            if (removed is not null && removed != added)
+            {
+                yield return (removed, false);
+            }
+
+            if (added is not null && added != removed)
+            {
+                yield return (added, true);
+            }
+        }
+    }
 
     internal static AclBinding ToBinding(AccessControlEntryRecord record) => new(
         (AclResourceType)record.ResourceType,

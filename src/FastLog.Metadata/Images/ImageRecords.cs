@@ -26,15 +26,14 @@ public static class ImageRecords
         Add(records, image.Configs
             .OrderBy(pair => pair.Key.Type).ThenBy(pair => pair.Key.Name, StringComparer.Ordinal)
             .SelectMany(pair => Configs(pair.Key, pair.Value)));
-        var kept = image.Kept.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair => pair.Value).ToList();
-        Add(records, kept.OfType<ClientQuotaRecord>());
+        Add(records, image.Kept.Quotas);
         if (image.NextProducerId > 0)
         {
             records.Add(RecordVersions.Versioned(
                 new ProducerIdsRecord { BrokerId = -1, NextProducerId = image.NextProducerId }));
         }
 
-        Add(records, kept.Where(record => record is not ClientQuotaRecord));
+        Add(records, image.Kept.All.Where(record => record is not ClientQuotaRecord));
         Add(records, RemoteRecords.Of(image));
         Add(records, MirrorRecords.Of(image));
         return records;

@@ -1,51 +1,96 @@
-using System.Collections.Frozen;
+using System.Collections.Immutable;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using Entry = (string Key, FastLog.Protocol.IMetadataRecord? Record);
 
 namespace FastLog.Metadata.Images;
 
 /// <summary>
-/// What the metadata says of quotas, ACLs, credentials and tokens: the newest record of each, kept as it is. Whoever
-/// acts on them reads them when another image has others.
+/// What the metadata says of quotas, ACLs, credentials and tokens: the newest record of each, kept as it is. Immutable;
+/// a change copies no other record.
 /// </summary>
-internal static class KeptRecords
+internal sealed class KeptRecords
 {
-    public static IReadOnlyDictionary<string, IMetadataRecord> None { get; } =
-        FrozenDictionary<string, IMetadataRecord>.Empty;
+    // A key begins with its kind, which gives the order that Kafka writes them in.
+    private const string QuotaKind = "1 ";
+    private const string AclKind = "2 ";
+    private const string UserKind = "3 ";
+    private const string TokenKind = "4 ";
 
-    /// <summary>Whether the record is of such a kind.</summary>
-    public static bool Covers(IMetadataRecord record) => KeyOf(record) is not null;
+    private readonly ImmutableSortedSet<Entry> _entries;
 
-    /// <summary>Takes the record in, or takes away what it removes.</summary>
-    public static void Apply(IMetadataRecord record, Dictionary<string, IMetadataRecord> kept)
+    private KeptRecords(ImmutableSortedSet<Entry> entries, AclIndex acls) => (_entries, Acls) = (entries, acls);
+
+    public static KeptRecords None { get; } = new(
+        ImmutableSortedSet.Create<Entry>(
+            Comparer<Entry>.Create((one, other) => string.CompareOrdinal(one.Key, other.Key))),
+        AclIndex.Empty);
+
+    /// <summary>What the records are about, in order.</summary>
+    public IEnumerable<string> Keys => _entries.Select(entry => entry.Key);
+
+    /// <summary>The records, in the order of a snapshot.</summary>
+    public IEnumerable<IMetadataRecord> All => _entries.Select(entry => entry.Record!);
+
+    public AclIndex Acls { get; }
+
+    public IEnumerable<ClientQuotaRecord> Quotas => Under<ClientQuotaRecord>(QuotaKind);
+
+    public IEnumerable<UserScramCredentialRecord> Users => Under<UserScramCredentialRecord>(UserKind);
+
+    public IEnumerable<DelegationTokenRecord> Tokens => Under<DelegationTokenRecord>(TokenKind);
+
+    /// <summary>What a record is about; null if it is of another kind.</summary>
+    public static string? KeyOf(IMetadataRecord record) => record switch
     {
-        var key = KeyOf(record)!;
-        if (IsRemoval(record))
-        {
-            kept.Remove(key);
-        }
-        else
-        {
-            kept[key] = record;
-        }
-    }
-
-    /// <summary>The credential of a user, or null.</summary>
-    public static UserScramCredentialRecord? FindScramCredential(MetadataImage image, sbyte mechanism, string name) =>
-        image.Kept.GetValueOrDefault($"3 {mechanism} {name}") as UserScramCredentialRecord;
-
-    // The number in front gives the order that Kafka writes them in.
-    private static string? KeyOf(IMetadataRecord record) => record switch
-    {
-        ClientQuotaRecord quota => $"1 {quota.Key} {Describe(quota)}",
-        AccessControlEntryRecord entry => $"2 {entry.Id}",
-        RemoveAccessControlEntryRecord entry => $"2 {entry.Id}",
-        UserScramCredentialRecord credential => $"3 {credential.Mechanism} {credential.Name}",
-        RemoveUserScramCredentialRecord credential => $"3 {credential.Mechanism} {credential.Name}",
-        DelegationTokenRecord token => $"4 {token.TokenId}",
-        RemoveDelegationTokenRecord token => $"4 {token.TokenId}",
+        ClientQuotaRecord quota => $"{QuotaKind}{quota.Key} {Describe(quota)}",
+        AccessControlEntryRecord entry => $"{AclKind}{entry.Id}",
+        RemoveAccessControlEntryRecord entry => $"{AclKind}{entry.Id}",
+        UserScramCredentialRecord credential => UserKey(credential.Mechanism, credential.Name),
+        RemoveUserScramCredentialRecord credential => UserKey(credential.Mechanism, credential.Name),
+        DelegationTokenRecord token => TokenKind + token.TokenId,
+        RemoveDelegationTokenRecord token => TokenKind + token.TokenId,
         _ => null,
     };
+
+    /// <summary>The newest record about a key; null when there is none, or it was removed.</summary>
+    public IMetadataRecord? Find(string key) => _entries.TryGetValue((key, null), out var found) ? found.Record : null;
+
+    public UserScramCredentialRecord? FindUser(sbyte mechanism, string name) =>
+        Find(UserKey(mechanism, name)) as UserScramCredentialRecord;
+
+    public DelegationTokenRecord? FindToken(string id) => Find(TokenKind + id) as DelegationTokenRecord;
+
+    /// <summary>The credentials of one mechanism, in the order of their names.</summary>
+    public IEnumerable<UserScramCredentialRecord> UsersOf(sbyte mechanism) =>
+        Under<UserScramCredentialRecord>(UserKey(mechanism, ""));
+
+    /// <summary>Takes in the newest record about each of some keys, or takes away what it removes.</summary>
+    public KeptRecords With(IReadOnlyDictionary<string, IMetadataRecord> changes)
+    {
+        if (changes.Count == 0)
+        {
+            return this;
+        }
+
+        var entries = _entries.ToBuilder();
+        foreach (var (key, record) in changes)
+        {
+            entries.Remove((key, null));
+            if (!IsRemoval(record))
+            {
+                entries.Add((key, record));
+            }
+        }
+
+        return new(
+            entries.ToImmutable(),
+            Acls.With(
+                removed: changes.Keys.Select(Find).OfType<AccessControlEntryRecord>(),
+                added: changes.Values.OfType<AccessControlEntryRecord>()));
+    }
+
+    private static string UserKey(sbyte mechanism, string name) => $"{UserKind}{mechanism} {name}";
 
     private static bool IsRemoval(IMetadataRecord record) => record
         is ClientQuotaRecord { Remove: true }
@@ -59,4 +104,8 @@ internal static class KeptRecords
         quota.Entity
             .Select(entity => entity.EntityType + (entity.EntityName is { } name ? "=" + name : ""))
             .Order(StringComparer.Ordinal));
+
+    private IEnumerable<TRecord> Under<TRecord>(string prefix) => _entries.From((prefix, null))
+        .TakeWhile(entry => entry.Key.StartsWith(prefix, StringComparison.Ordinal))
+        .Select(entry => (TRecord)entry.Record!);
 }

@@ -1,11 +1,10 @@
-using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security.Quotas;
 
 namespace FastLog.Metadata.Images;
 
-/// <summary>The quotas in force: a function of the metadata, read anew only when records of its kind have changed.
-/// Thread-safe.</summary>
+/// <summary>The quotas in force: a function of the metadata, read anew only when records about security have
+/// changed. Thread-safe.</summary>
 public sealed class LiveQuotas
 {
     private Remembered _last = new(KeptRecords.None, QuotaTable.Empty);
@@ -17,7 +16,7 @@ public sealed class LiveQuotas
         var last = Volatile.Read(ref _last);
         if (!ReferenceEquals(last.Kept, image.Kept))
         {
-            last = new Remembered(image.Kept, Read(image));
+            last = new Remembered(image.Kept, new QuotaTable(AllIn(image)));
             Volatile.Write(ref _last, last);
         }
 
@@ -25,13 +24,27 @@ public sealed class LiveQuotas
     }
 
     /// <summary>Reads them from the records.</summary>
-    internal static QuotaTable Read(MetadataImage image) =>
-        new(
-            from record in image.Kept.Values.OfType<ClientQuotaRecord>()
-            let entity = EntityOf(record)
-            where entity is not null
-            // Kafka stores infinity and NaN, and limits nobody by them. JSON has no such numbers.
-            select (entity.Value, record.Key, double.IsFinite(record.Value) ? record.Value : double.MaxValue));
+    internal static IEnumerable<(QuotaEntity Entity, string Key, double Value)> AllIn(MetadataImage image) =>
+        from record in image.Kept.Quotas
+        let entity = EntityOf(record)
+        where entity is not null
+        select (entity.Value, record.Key, ValueOf(record));
+
+    /// <summary>The value that a record would replace, or null.</summary>
+    internal static double? FindReplaced(MetadataImage image, ClientQuotaRecord record) =>
+        image.Kept.Find(KeptRecords.KeyOf(record)!) is ClientQuotaRecord known ? ValueOf(known) : null;
+
+    /// <summary>The quotas that are set, and with null those that are removed.</summary>
+    internal static IEnumerable<(QuotaEntity Entity, string Key, double? Value)> ChangesIn(MetadataDelta delta) =>
+        from change in delta.ChangesOf<ClientQuotaRecord>()
+        let record = change.After ?? change.Before
+        let entity = EntityOf(record)
+        where entity is not null
+        select (entity.Value, record.Key, change.After is null ? (double?)null : ValueOf(record));
+
+    // Kafka stores infinity and NaN, and limits nobody by them. JSON has no such numbers.
+    private static double ValueOf(ClientQuotaRecord record) =>
+        double.IsFinite(record.Value) ? record.Value : double.MaxValue;
 
     // Nobody stores another entity; what a later version may have written does not hold here.
     private static QuotaEntity? EntityOf(ClientQuotaRecord record) =>
@@ -39,5 +52,5 @@ public sealed class LiveQuotas
             ? entity
             : null;
 
-    private sealed record Remembered(IReadOnlyDictionary<string, IMetadataRecord> Kept, QuotaTable Table);
+    private sealed record Remembered(KeptRecords Kept, QuotaTable Table);
 }

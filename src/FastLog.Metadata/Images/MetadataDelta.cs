@@ -37,6 +37,9 @@ public sealed class MetadataDelta
     /// <summary>Replicas that a reassignment took away; a snapshot tells of none.</summary>
     internal IReadOnlyList<RemovedReplica> RemovedReplicas { get; init; } = [];
 
+    /// <summary>The keys of all <see cref="KeptRecords"/> that were made, changed or removed.</summary>
+    internal IReadOnlyList<string> TouchedKeptKeys { get; init; } = [];
+
     /// <summary>Whether a snapshot replaced the image, instead of records changing it.</summary>
     internal bool IsFromSnapshot { get; private init; }
 
@@ -48,7 +51,14 @@ public sealed class MetadataDelta
         [.. before.Configs.Keys.Union(after.Configs.Keys).Where(resource => !HasSame(before, after, resource))])
     {
         IsFromSnapshot = true,
+        TouchedKeptKeys = [.. before.Kept.Keys.Union(after.Kept.Keys)],
     };
+
+    /// <summary>The kept records of one kind that differ, as they were and as they are. Null stands for none.</summary>
+    internal IEnumerable<(TRecord? Before, TRecord? After)> ChangesOf<TRecord>()
+        where TRecord : class => TouchedKeptKeys
+        .Select(key => (Before: Before.Kept.Find(key) as TRecord, After: After.Kept.Find(key) as TRecord))
+        .Where(change => change.Before != change.After);
 
     private static bool HasSame(MetadataImage before, MetadataImage after, ConfigResource resource)
     {

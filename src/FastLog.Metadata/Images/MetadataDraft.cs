@@ -16,11 +16,11 @@ public sealed class MetadataDraft
     private readonly Dictionary<string, TopicDraft> _topicsByName = new(StringComparer.Ordinal);
     private readonly HashSet<ConfigResource> _changedConfigs = [];
     private readonly List<RemovedReplica> _removedReplicas = [];
+    private readonly Dictionary<string, IMetadataRecord> _kept = new(StringComparer.Ordinal);
     private SortedDictionary<int, BrokerImage>? _brokers;
     private Dictionary<string, short>? _features;
     private Dictionary<ConfigResource, IReadOnlyDictionary<string, string>>? _configs;
     private SortedDictionary<int, ControllerImage>? _controllers;
-    private Dictionary<string, IMetadataRecord>? _kept;
     private RemoteFolder? _clusterFolder;
     private ImmutableList<RemoteFolder> _retiredFolders;
     private ImmutableSortedDictionary<Guid, MirrorImage> _mirrors;
@@ -127,8 +127,8 @@ public sealed class MetadataDraft
             case MirrorPartitionRecord part:
                 FindTopic(part.TopicId).Mirror = MirrorRecords.Apply(FindTopic(part.TopicId).Mirror, part);
                 break;
-            case var kept when KeptRecords.Covers(kept):
-                KeptRecords.Apply(kept, _kept ??= new(_before.Kept, StringComparer.Ordinal));
+            case var kept when KeptRecords.KeyOf(kept) is { } key:
+                _kept[key] = kept;
                 break;
             default:
                 BrokerRecords.Apply(record, this);
@@ -150,7 +150,7 @@ public sealed class MetadataDraft
             _nextProducerId)
         {
             Controllers = _controllers is null ? _before.Controllers : [.. _controllers.Values],
-            Kept = _kept ?? _before.Kept,
+            Kept = _before.Kept.With(_kept),
             ClusterFolder = _clusterFolder,
             RetiredFolders = _retiredFolders,
             Mirrors = _mirrors,
@@ -162,6 +162,7 @@ public sealed class MetadataDraft
             _changedConfigs)
         {
             RemovedReplicas = _removedReplicas,
+            TouchedKeptKeys = [.. _kept.Keys],
         };
     }
 

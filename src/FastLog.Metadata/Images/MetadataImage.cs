@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Collections.ObjectModel;
-using FastLog.Protocol;
 
 namespace FastLog.Metadata.Images;
 
@@ -73,8 +72,8 @@ public sealed class MetadataImage
     public ImmutableSortedDictionary<Guid, MirrorImage> Mirrors { get; init; } =
         ImmutableSortedDictionary<Guid, MirrorImage>.Empty;
 
-    /// <summary>Records about who may do what, by what they are about. Another object only when one has changed.</summary>
-    internal IReadOnlyDictionary<string, IMetadataRecord> Kept { get; init; } = KeptRecords.None;
+    /// <summary>Records about who may do what. Another object only when one has changed.</summary>
+    internal KeptRecords Kept { get; init; } = KeptRecords.None;
 
     internal TopicTable TopicTable { get; }
 

@@ -13,6 +13,7 @@ public sealed class MetadataPublisher : ILogFollower
     private readonly Action<MetadataDelta> _onChanged;
     private readonly MetadataTransaction _transaction = new();
     private readonly Lock _publishing = new();
+    private Action<MetadataDelta>? _prepare;
     private MetadataDraft? _replay;
     private MetadataImage _committed;
     private MetadataImage _current;
@@ -157,6 +158,17 @@ public sealed class MetadataPublisher : ILogFollower
         return false;
     }
 
+    /// <summary>Reports all that the newest image has, as one change. Then it reports each change just before
+    /// <see cref="Current"/> shows it, so that what is made of the changes is never older than the image.</summary>
+    internal void Prepare(Action<MetadataDelta> prepare)
+    {
+        lock (_publishing)
+        {
+            prepare(MetadataDelta.Between(MetadataImage.Empty(Current.ClusterId), Current));
+            _prepare += prepare;
+        }
+    }
+
     // A running broker deletes the replicas that a snapshot lacks, while a start only sets them aside.
     private static void CheckNothingIsForgotten(MetadataImage before, MetadataImage after)
     {
@@ -187,6 +199,7 @@ public sealed class MetadataPublisher : ILogFollower
     {
         lock (_publishing)
         {
+            _prepare?.Invoke(delta);
             try
             {
                 _onChanged(delta);

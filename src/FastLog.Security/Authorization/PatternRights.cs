@@ -1,26 +1,39 @@
+using System.Collections.Immutable;
+
 namespace FastLog.Security.Authorization;
 
-/// <summary>What the ACLs with one name say, by principal and host.</summary>
+/// <summary>What the ACLs with one name say, by principal and host. Immutable.</summary>
 internal sealed class PatternRights
 {
-    private static readonly KafkaPrincipal Everyone = PrincipalOf(AclBinding.Everyone);
-
-    private readonly Dictionary<KafkaPrincipal, HostRights[]> _byPrincipal;
+    private readonly ImmutableDictionary<KafkaPrincipal, HostRights[]> _byPrincipal;
     private readonly HostRights[] _ofEveryone;
 
-    /// <summary>Sums up ACLs that have their name in common.</summary>
-    public PatternRights(IEnumerable<AclBinding> acls)
+    private PatternRights(ImmutableDictionary<KafkaPrincipal, HostRights[]> byPrincipal)
     {
-        _byPrincipal = acls
-            .GroupBy(acl => PrincipalOf(acl.Principal))
-            .ToDictionary(
-                ofPrincipal => ofPrincipal.Key,
-                ofPrincipal => ofPrincipal
-                    .GroupBy(acl => ClientHost.Normalize(acl.Host), StringComparer.Ordinal)
-                    .Select(ofHost => HostRights.Of(ofHost.Key, ofHost))
-                    .ToArray());
-        _byPrincipal.Remove(Everyone, out var ofEveryone);
-        _ofEveryone = ofEveryone ?? [];
+        _byPrincipal = byPrincipal;
+        _ofEveryone = Of(Everyone);
+    }
+
+    public static KafkaPrincipal Everyone { get; } = PrincipalOf(AclBinding.Everyone);
+
+    /// <summary>What the first ACL of a name is added to.</summary>
+    public static PatternRights Empty { get; } = new(ImmutableDictionary.Create<KafkaPrincipal, HostRights[]>());
+
+    /// <summary>Whom an ACL is about. One of before such names were checked is about nobody.</summary>
+    public static KafkaPrincipal PrincipalOf(string text) => KafkaPrincipal.Parse(text) ?? new KafkaPrincipal("", text);
+
+    public bool Mentions(KafkaPrincipal principal) => _byPrincipal.ContainsKey(principal);
+
+    /// <summary>The same with one ACL of a principal more or less; null when no ACL is left.</summary>
+    public PatternRights? With(KafkaPrincipal principal, AclBinding acl, bool isAdded)
+    {
+        var (before, changed) = (Of(principal), HostRights.Of(acl));
+        var after = isAdded ? [.. before, changed]
+            : Array.FindIndex(before, changed.SaysTheSameAs) is >= 0 and var at
+                ? [.. before.AsSpan(0, at), .. before.AsSpan(at + 1)]
+            : before;
+        var byPrincipal = after.Length == 0 ? _byPrincipal.Remove(principal) : _byPrincipal.SetItem(principal, after);
+        return byPrincipal.IsEmpty ? null : new(byPrincipal);
     }
 
     /// <summary>Adds what they say about a principal at a host.</summary>
@@ -28,10 +41,7 @@ internal sealed class PatternRights
     {
         rights.HasAcls = true;
         Add(ref rights, _ofEveryone, host);
-        if (_byPrincipal.Count > 0 && _byPrincipal.TryGetValue(principal, out var own))
-        {
-            Add(ref rights, own, host);
-        }
+        Add(ref rights, Of(principal), host);
     }
 
     private static void Add(ref AclRights rights, HostRights[] all, string host)
@@ -46,22 +56,22 @@ internal sealed class PatternRights
         }
     }
 
-    // An ACL of before such names were checked is about nobody.
-    private static KafkaPrincipal PrincipalOf(string text) =>
-        KafkaPrincipal.Parse(text) ?? new KafkaPrincipal("", text);
+    private HostRights[] Of(KafkaPrincipal principal) => _byPrincipal.TryGetValue(principal, out var own) ? own : [];
 
+    /// <summary>What one ACL says.</summary>
     private readonly record struct HostRights(string Host, HostRange? Range, int Allowed, int Denied)
     {
-        public static HostRights Of(string host, IEnumerable<AclBinding> acls)
+        public static HostRights Of(AclBinding acl)
         {
-            var (allowed, denied) = (0, 0);
-            foreach (var acl in acls)
-            {
-                allowed |= acl.Permission == AclPermissionType.Allow ? AclOperations.AllowedBy(acl.Operation) : 0;
-                denied |= acl.Permission == AclPermissionType.Deny ? AclOperations.DeniedBy(acl.Operation) : 0;
-            }
-
-            return new HostRights(host, HostRange.Parse(host), allowed, denied);
+            var host = ClientHost.Normalize(acl.Host);
+            return new(
+                host,
+                HostRange.Parse(host),
+                acl.Permission == AclPermissionType.Allow ? AclOperations.AllowedBy(acl.Operation) : 0,
+                acl.Permission == AclPermissionType.Deny ? AclOperations.DeniedBy(acl.Operation) : 0);
         }
+
+        public bool SaysTheSameAs(HostRights other) =>
+            Host == other.Host && Allowed == other.Allowed && Denied == other.Denied;
     }
 }

@@ -1,74 +1,54 @@
+using System.Collections.Immutable;
+
 namespace FastLog.Security.Authorization;
 
 /// <summary>
-/// The prefixes of one type of resource in ordinal order. Each knows the longest other one that it begins with, so that
-/// those of a name are a chain from the longest on: it is found by one binary search.
+/// The prefixes of one type of resource in ordinal order. A binary search finds the last one up to a name. Whatever
+/// else begins the name also begins that one, so the search goes on with what both have in common. Immutable.
 /// </summary>
 internal sealed class PrefixTable
 {
-    private const int None = -1;
+    private readonly ImmutableSortedSet<Entry> _entries;
 
-    private readonly string[] _prefixes;
-    private readonly PatternRights[] _rights;
-    private readonly int[] _shorter;
+    private PrefixTable(ImmutableSortedSet<Entry> entries) => _entries = entries;
 
-    /// <summary>Arranges ACLs whose names are prefixes.</summary>
-    public PrefixTable(IEnumerable<AclBinding> acls)
+    public static PrefixTable Empty { get; } = new(ImmutableSortedSet.Create<Entry>(
+        Comparer<Entry>.Create((one, other) => one.Prefix.Span.SequenceCompareTo(other.Prefix.Span))));
+
+    /// <summary>The ACLs of exactly this prefix, or null.</summary>
+    public PatternRights? Find(string prefix) =>
+        _entries.TryGetValue(new(prefix.AsMemory()), out var found) ? found.Rights : null;
+
+    /// <summary>The table with other ACLs for one prefix; null for none.</summary>
+    public PrefixTable With(string prefix, PatternRights? rights)
     {
-        var byPrefix = acls
-            .GroupBy(acl => acl.ResourceName, StringComparer.Ordinal)
-            .OrderBy(group => group.Key, StringComparer.Ordinal)
-            .ToList();
-        _prefixes = [.. byPrefix.Select(group => group.Key)];
-        _rights = [.. byPrefix.Select(group => new PatternRights(group))];
-        _shorter = new int[_prefixes.Length];
-        for (var i = 0; i < _prefixes.Length; i++)
-        {
-            _shorter[i] = FirstThatBegins(_prefixes[i], i - 1);
-        }
+        var entry = new Entry(prefix.AsMemory(), rights);
+        var others = _entries.Remove(entry);
+        return new(rights is null ? others : others.Add(entry));
     }
-
-    /// <summary>The prefixes.</summary>
-    public IReadOnlyList<string> Prefixes => _prefixes;
 
     /// <summary>Adds what the ACLs of all prefixes of a name say.</summary>
     public void AddTo(ref AclRights rights, KafkaPrincipal principal, string host, string name)
     {
-        for (var i = FirstThatBegins(name, LastUpTo(name)); i != None; i = _shorter[i])
+        var length = name.Length;
+        while (length >= 0 && LastUpTo(name.AsMemory(0, length)) is { Rights: { } found } last)
         {
-            _rights[i].AddTo(ref rights, principal, host);
-        }
-    }
-
-    private int LastUpTo(string name)
-    {
-        var low = 0;
-        var high = _prefixes.Length - 1;
-        while (low <= high)
-        {
-            var middle = (low + high) >>> 1;
-            if (string.CompareOrdinal(_prefixes[middle], name) <= 0)
+            length = last.Prefix.Span.CommonPrefixLength(name.AsSpan(0, length));
+            if (length == last.Prefix.Length)
             {
-                low = middle + 1;
-            }
-            else
-            {
-                high = middle - 1;
+                found.AddTo(ref rights, principal, host);
+                length--;
             }
         }
-
-        return high;
     }
 
-    // Whatever begins the name also begins all that stand between it and the name.
-    private int FirstThatBegins(string name, int from)
+    private Entry LastUpTo(ReadOnlyMemory<char> name) => _entries.IndexOf(new(name)) switch
     {
-        var i = from;
-        while (i != None && !name.StartsWith(_prefixes[i], StringComparison.Ordinal))
-        {
-            i = _shorter[i];
-        }
+        >= 0 and var at => _entries[at],
+        ~0 => default,
+        var next => _entries[~next - 1],
+    };
 
-        return i;
-    }
+    /// <summary>A prefix with its ACLs, or only a text to search for.</summary>
+    private readonly record struct Entry(ReadOnlyMemory<char> Prefix, PatternRights? Rights = null);
 }

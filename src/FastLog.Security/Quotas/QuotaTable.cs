@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using System.Net;
+using Values = System.Collections.Immutable.ImmutableSortedDictionary<string, double>;
 
 namespace FastLog.Security.Quotas;
 
@@ -8,56 +10,51 @@ namespace FastLog.Security.Quotas;
 /// <param name="ClientId">The client id whose connections share it; null when all of the user's do.</param>
 public readonly record struct QuotaLimit(double PerSecond, string? User, string? ClientId);
 
-/// <summary>All quotas that are set. Immutable.</summary>
+/// <summary>All quotas that are set. Immutable; a change copies no other entity's quotas.</summary>
 public sealed class QuotaTable
 {
-    private readonly Dictionary<QuotaEntity, IReadOnlyDictionary<string, double>> _entities;
-    private readonly Dictionary<IPAddress, double> _connectionRates = [];
-    private readonly Dictionary<string, double> _connectionRatesOfHosts = new(StringComparer.Ordinal);
+    private static readonly Values NoValues = ImmutableSortedDictionary.Create<string, double>(StringComparer.Ordinal);
+
+    private readonly ImmutableSortedDictionary<QuotaEntity, IReadOnlyDictionary<string, double>> _entities;
+    private readonly int _clientsCount;
+
+    // One address can be written in several ways, each with a rate of its own.
+    private readonly ImmutableDictionary<IPAddress, Values> _connectionRates;
+    private readonly Values _connectionRatesOfHosts;
 
     /// <summary>Makes a table; what comes later for the same entity and key counts.</summary>
     /// <param name="quotas">Each entity with a key and its value.</param>
     public QuotaTable(IEnumerable<(QuotaEntity Entity, string Key, double Value)> quotas)
     {
         ArgumentNullException.ThrowIfNull(quotas);
-        var entities = new Dictionary<QuotaEntity, Dictionary<string, double>>();
-        foreach (var (entity, key, value) in quotas)
-        {
-            if (!entities.TryGetValue(entity, out var values))
-            {
-                entities[entity] = values = new Dictionary<string, double>(StringComparer.Ordinal);
-            }
+        var all = quotas.Aggregate(Empty, (table, quota) => table.With(quota.Entity, quota.Key, quota.Value));
+        (_entities, _clientsCount) = (all._entities, all._clientsCount);
+        (_connectionRates, _connectionRatesOfHosts) = (all._connectionRates, all._connectionRatesOfHosts);
+    }
 
-            values[key] = value;
-            if (key == QuotaKeys.ConnectionCreationRate && entity.Ip?.Name is { } name)
-            {
-                // One address can be written in several ways.
-                if (IPAddress.TryParse(name, out var address))
-                {
-                    _connectionRates[address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address] = value;
-                }
-                else
-                {
-                    _connectionRatesOfHosts[name] = value;
-                }
-            }
-
-            HasClients |= entity.Ip is null;
-            HasAddresses |= entity.Ip is not null;
-        }
-
-        _entities = entities.ToDictionary(
-            pair => pair.Key, pair => (IReadOnlyDictionary<string, double>)pair.Value);
+    private QuotaTable(
+        ImmutableSortedDictionary<QuotaEntity, IReadOnlyDictionary<string, double>> entities,
+        int clientsCount,
+        ImmutableDictionary<IPAddress, Values> connectionRates,
+        Values connectionRatesOfHosts)
+    {
+        (_entities, _clientsCount) = (entities, clientsCount);
+        (_connectionRates, _connectionRatesOfHosts) = (connectionRates, connectionRatesOfHosts);
     }
 
     /// <summary>No quota at all.</summary>
-    public static QuotaTable Empty { get; } = new([]);
+    public static QuotaTable Empty { get; } = new(
+        ImmutableSortedDictionary.Create<QuotaEntity, IReadOnlyDictionary<string, double>>(
+            Comparer<QuotaEntity>.Create(Compare)),
+        clientsCount: 0,
+        ImmutableDictionary.Create<IPAddress, Values>(),
+        NoValues);
 
     /// <summary>Whether any user or client id has a quota.</summary>
-    public bool HasClients { get; }
+    public bool HasClients => _clientsCount > 0;
 
     /// <summary>Whether any address has a quota.</summary>
-    public bool HasAddresses { get; }
+    public bool HasAddresses => _entities.Count > _clientsCount;
 
     /// <summary>Every entity with its quotas by key.</summary>
     public IReadOnlyDictionary<QuotaEntity, IReadOnlyDictionary<string, double>> Entities => _entities;
@@ -99,10 +96,46 @@ public sealed class QuotaTable
     {
         ArgumentNullException.ThrowIfNull(address);
         return !HasAddresses ? null
-            : _connectionRates.TryGetValue(address, out var value) ? value
+            : _connectionRates.TryGetValue(address, out var rates) ? rates.Values.Min()
             : names.Where(_connectionRatesOfHosts.ContainsKey).Min(name => (double?)_connectionRatesOfHosts[name])
                 ?? Value(QuotaKeys.ConnectionCreationRate, new(Ip: QuotaName.Default));
     }
+
+    /// <summary>The table with one quota set, or without it for null.</summary>
+    internal QuotaTable With(QuotaEntity entity, string key, double? value)
+    {
+        var values = Set(_entities.TryGetValue(entity, out var before) ? (Values)before : NoValues, key, value);
+        var entities = values.IsEmpty ? _entities.Remove(entity) : _entities.SetItem(entity, values);
+        var (ofAddresses, ofHosts) = (_connectionRates, _connectionRatesOfHosts);
+        if (key == QuotaKeys.ConnectionCreationRate && entity.Ip?.Name is { } name)
+        {
+            if (IPAddress.TryParse(name, out var address))
+            {
+                address = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
+                var rates = Set(ofAddresses.TryGetValue(address, out var known) ? known : NoValues, name, value);
+                ofAddresses = rates.IsEmpty ? ofAddresses.Remove(address) : ofAddresses.SetItem(address, rates);
+            }
+            else
+            {
+                ofHosts = Set(ofHosts, name, value);
+            }
+        }
+
+        var clientsCount = _clientsCount + (entity.Ip is null ? entities.Count - _entities.Count : 0);
+        return new(entities, clientsCount, ofAddresses, ofHosts);
+    }
+
+    private static Values Set(Values values, string key, double? value) =>
+        value is null ? values.Remove(key) : values.SetItem(key, value.Value);
+
+    private static int Compare(QuotaEntity one, QuotaEntity other) =>
+        Compare(one.Ip, other.Ip) is not 0 and var byIp ? byIp
+        : Compare(one.User, other.User) is not 0 and var byUser ? byUser
+        : Compare(one.ClientId, other.ClientId);
+
+    private static int Compare(QuotaName? one, QuotaName? other) => one.HasValue == other.HasValue
+        ? string.CompareOrdinal(one?.Name, other?.Name)
+        : one.HasValue.CompareTo(other.HasValue);
 
     private QuotaLimit? Of(string key, QuotaEntity entity, string? user, string? clientId) =>
         Value(key, entity) is { } value ? new QuotaLimit(value, user, clientId) : null;

@@ -1,5 +1,6 @@
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Tests.Harness;
+using FastLog.Cluster.Node;
 using FastLog.Configs;
 using FastLog.Protocol;
 using FastLog.Security;
@@ -67,13 +68,16 @@ public sealed class AuthorizerTests
         Assert.True(authorizer.Has(Alice, Reading, "t", ApiKey.Fetch, isAsked: true));
     }
 
-    private Authorizer Create(string superUsers, bool isFreeWithoutAcl = false) => new(
-        new AuthorizationConfig
+    private Authorizer Create(string superUsers, bool isFreeWithoutAcl = false)
+    {
+        var config = new AuthorizationConfig
         {
             IsEnabled = true,
             SuperUsers = superUsers.Length == 0 ? [] : [superUsers],
             IsFreeWithoutAcl = isFreeWithoutAcl,
-        },
-        () => _cluster.Image,
-        _log);
+        };
+        var authorizer = new Authorizer(config, () => _cluster.Image, _log);
+        SecurityChange.Follow(_cluster.Metadata, authorizer.Follow);
+        return authorizer;
+    }
 }

@@ -16,6 +16,8 @@ internal sealed class FakeCluster(int nodeId) : IBrokerView
 
     public int NodeId { get; set; } = nodeId;
 
+    public MetadataPublisher Metadata => _publisher;
+
     public MetadataImage Image => _publisher.Current;
 
     public FakeQuorum Quorum { get; } = new() { Leader = new LeaderAndEpoch(100, Epoch) };

@@ -81,6 +81,27 @@ public sealed class QuotaTableTests
     }
 
     [Fact]
+    public void A_quota_that_is_removed_leaves_no_trace()
+    {
+        const string Rate = QuotaKeys.ConnectionCreationRate;
+        QuotaEntity plain = new(Ip: new("10.0.0.1")), mapped = new(Ip: new("::ffff:10.0.0.1"));
+        QuotaEntity host = new(Ip: new("db.example")), user = new(new("ann"));
+        var address = IPAddress.Parse("10.0.0.1");
+        var table = new QuotaTable([(plain, Rate, 5), (mapped, Rate, 7), (host, Rate, 9), (user, Key, 1)]);
+
+        // Of two spellings of one address, the lower rate holds.
+        Assert.Equal(5, table.FindRateOfHost(address, ["db.example"]));
+        table = table.With(plain, Rate, null);
+        Assert.Equal(7, table.FindRateOfHost(address, ["db.example"]));
+        table = table.With(mapped, Rate, null);
+        Assert.Equal(9, table.FindRateOfHost(address, ["db.example"]));
+        table = table.With(host, Rate, null).With(user, Key, 2).With(user, QuotaKeys.ConsumerByteRate, null);
+        Assert.Equal((true, false, 0), (table.HasClients, table.HasAddresses, table.Hosts.Count()));
+        table = table.With(user, Key, null);
+        Assert.Equal((false, 0), (table.HasClients, table.Entities.Count));
+    }
+
+    [Fact]
     public void Entities_are_read_as_they_are_written()
     {
         foreach (var (entity, _, _) in Order.Append((new QuotaEntity(Ip: QuotaName.Default), null, null)))
