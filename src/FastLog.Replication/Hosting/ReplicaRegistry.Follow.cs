@@ -82,6 +82,7 @@ public sealed partial class ReplicaRegistry
 
             _byName.Clear();
             _byId.Clear();
+            _list.NoteChange();
         }
     }
 
@@ -119,6 +120,7 @@ public sealed partial class ReplicaRegistry
         if (_byId.TryRemove(topic.Id, out var replicas))
         {
             _byName.TryRemove(new KeyValuePair<string, TopicReplicas>(topic.Name, replicas));
+            _list.NoteChange();
         }
 
         _incomplete.TryRemove(topic.Id, out _);
@@ -152,7 +154,7 @@ public sealed partial class ReplicaRegistry
     {
         if (!_byId.TryGetValue(topic.Id, out var replicas))
         {
-            replicas = new TopicReplicas();
+            replicas = new TopicReplicas(_list);
             _byId[topic.Id] = replicas;
             _byName[topic.Name] = replicas;
         }

@@ -3,6 +3,7 @@ using FastLog.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Records;
+using FastLog.Replication.Hosting;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -17,6 +18,7 @@ public sealed partial class ReplicaRegistry
 {
     private readonly ConcurrentDictionary<string, TopicReplicas> _byName = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<Guid, TopicReplicas> _byId = new();
+    private readonly ReplicaList _list;
     private readonly ConcurrentDictionary<Guid, byte> _incomplete = new();
     private readonly HashSet<Guid> _removedBeforeOpen = [];
     private readonly HashSet<RemovedReplica> _movedAwayBeforeOpen = [];
@@ -44,6 +46,7 @@ public sealed partial class ReplicaRegistry
         _store = store;
         _settingsOf = settingsOf;
         _logger = logger;
+        _list = new ReplicaList(() => _byId.Values.SelectMany(topic => topic.All));
         _cuts = new RoleCuts(nodeId, logger);
         store.Opened += () => Retried?.Invoke();
         store.Broken += failure => _failed.TrySetResult(failure);
@@ -57,7 +60,7 @@ public sealed partial class ReplicaRegistry
     public event Action? Retried;
 
     /// <summary>Every replica here, led here or elsewhere, in no particular order.</summary>
-    public IEnumerable<Replica> Replicas => _byId.Values.SelectMany(topic => topic.All);
+    public IEnumerable<Replica> Replicas => _list.All;
 
     /// <summary>What followers report to their leaders of this broker's memory. The broker sets it.</summary>
     internal Func<long> FindFreeStateBytes { get; set; } = static () => -1;

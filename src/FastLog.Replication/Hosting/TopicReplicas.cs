@@ -1,12 +1,13 @@
 using FastLog.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Records;
+using FastLog.Replication.Hosting;
 using FastLog.Storage;
 
 namespace FastLog.Replication.Partitions;
 
 /// <summary>The replicas of one topic that this broker has. Reads take no lock; the registry alone writes.</summary>
-internal sealed class TopicReplicas
+internal sealed class TopicReplicas(ReplicaList list)
 {
     private Replica?[] _replicas = [];
     private LogOpening?[] _openings = [];
@@ -40,7 +41,10 @@ internal sealed class TopicReplicas
     public void Set(int index, Replica? replica)
     {
         Invariant.Check(replica is null || _replicas[index] is null, "a replica is hosted once");
-        Volatile.Write(ref _replicas[index], replica);
+        if (Interlocked.Exchange(ref _replicas[index], replica) != replica)
+        {
+            list.NoteChange();
+        }
     }
 
     public void SetOpening(int index, LogOpening? opening) => Volatile.Write(ref _openings[index], opening);
