@@ -49,10 +49,12 @@ internal sealed class GroupGauges(
     public IEnumerable<Measurement<long>> LagByGroup()
     {
         // Summed as they are met: of millions of offsets no list is made.
-        var sums = new SortedDictionary<string, long?>(StringComparer.Ordinal);
+        var sums = new Dictionary<string, long?>(StringComparer.Ordinal);
         ForEachLag((group, _, _, records) => sums[group] = sums.GetValueOrDefault(group, 0) + records);
-        return sums.Take(groupsMax).Where(sum => sum.Value is not null).Select(sum => new Measurement<long>(
-            sum.Value!.Value, new KeyValuePair<string, object?>("group", sum.Key)));
+        return sums.OrderBy(sum => sum.Key, StringComparer.Ordinal).Take(groupsMax)
+            .Where(sum => sum.Value is not null)
+            .Select(sum => new Measurement<long>(
+                sum.Value!.Value, new KeyValuePair<string, object?>("group", sum.Key)));
     }
 
     /// <summary>A figure of the outlook, for the groups that are furthest behind in time.</summary>
@@ -93,16 +95,13 @@ internal sealed class GroupGauges(
         });
 
     /// <summary>Tells group, topic, partition and committed offset.</summary>
-    public void ForEachOffset(Action<string, string, int, long> take) => LookAtAll(shard =>
+    public void ForEachOffset(Action<string, string, int, long> take) => coordinator.LookAtEachGroup((shard, group) =>
     {
-        foreach (var (group, offsets) in shard.Offsets.Groups)
+        foreach (var (topic, partitions) in shard.Offsets.Find(group)?.Topics.AsEnumerable() ?? [])
         {
-            foreach (var (topic, partitions) in offsets.Topics)
+            foreach (var (partition, offset) in partitions)
             {
-                foreach (var (partition, offset) in partitions)
-                {
-                    take(group, topic, partition, offset.Offset);
-                }
+                take(group, topic, partition, offset.Offset);
             }
         }
     });
@@ -128,9 +127,9 @@ internal sealed class GroupGauges(
         var measured = Measure().Where(one => lags.KeepsForLong && !one.Value.IsShared).ToDictionary();
         foreach (var (group, watched) in measured)
         {
-            foreach (var (position, lag, _) in watched.Readings)
+            foreach (var (topic, index, lag) in watched.Lags)
             {
-                take(group, position.Topic, position.Index, lag);
+                take(group, topic, index, lag);
             }
         }
 

@@ -2,17 +2,10 @@ namespace FastLog.Broker.Lag;
 
 /// <summary>
 /// Judges where one group is heading. Its readers cannot help each other, so it is as well as its worst partition.
-/// It has no clock.
+/// It has no clock, and allocates only for a partition that is new or needs a longer history.
 /// </summary>
 internal sealed class LagCourse
 {
-    // A partition that cannot be judged yet may be in any state, so no good news of others counts.
-    private static readonly Trend[] BestToWorst =
-    [
-        Trend.CaughtUp, Trend.KeepingUp, Trend.CatchingUp, Trend.Unknown, Trend.Steady, Trend.FallingBehind,
-        Trend.Stalled,
-    ];
-
     private readonly Dictionary<(string Topic, int Index), PartitionCourse> _partitions = [];
 
     // A partition that seldom gets a record cannot show how seldom its reader commits. The others can.
@@ -25,41 +18,26 @@ internal sealed class LagCourse
     /// <summary>Takes one reading of each partition, of at least one.</summary>
     public Outlook Add(long nowMs, IReadOnlyList<LagReading> readings)
     {
-        var courses = readings.Select(one => CourseOf(nowMs, one)).ToList();
-        ForgetAllBut(readings);
-        if (courses.Select((course, index) => course.PauseEndedBy(nowMs, readings[index])).Max() is { } pause)
+        (long WaitMs, long IntervalMs)? longest = null;
+        for (var i = 0; i < readings.Count; i++)
         {
-            _pauses = _pauses.With(pause.WaitMs, pause.IntervalMs);
+            var pause = CourseOf(nowMs, readings[i]).PauseEndedBy(nowMs, readings[i]);
+            longest = Nullable.Compare(pause, longest) > 0 ? pause : longest;
         }
 
-        return Join([.. readings.Zip(courses, (one, course) => (one, course.Add(nowMs, one, _pauses.UsualMs)))]);
-    }
-
-    private static Outlook Join(List<(LagReading Reading, Outlook Outlook)> parts)
-    {
-        // The offsets of a topic that the group has left must not hide a member that hangs.
-        var (reading, worst) = parts.MaxBy(one => (
-            Array.IndexOf(BestToWorst, one.Outlook.Trend),
-            !one.Reading.IsAbandoned,
-            one.Outlook.Stall?.Ms,
-            !one.Reading.IsUncommitted,
-            one.Outlook.Growth,
-            one.Reading.Lag));
-        // A member without a commit may have begun at the end. Then the old records are neither late nor at risk.
-        var committed = parts.FindAll(one => !one.Reading.IsUncommitted);
-        var isAgeKnown = committed.TrueForAll(one => one.Outlook.BehindMs is not null);
-        var hasForecasts = parts.TrueForAll(one => one.Outlook is not { Trend: Trend.CatchingUp, CaughtUpInMs: null });
-        return new(worst.Trend, isAgeKnown ? committed.Max(one => one.Outlook.BehindMs) : null)
+        ForgetAllBut(readings);
+        if (longest is var (waitMs, intervalMs))
         {
-            Growth = committed.Sum(one => one.Outlook.Growth),
-            CaughtUpInMs =
-                worst.Trend == Trend.CatchingUp && hasForecasts ? parts.Max(one => one.Outlook.CaughtUpInMs) : null,
-            OvertakenInMs = committed.Min(one => one.Outlook.OvertakenInMs),
-            Stall = worst.Stall,
-            Worst = worst.Trend >= Trend.Steady ? (reading.Position, worst.Growth) : null,
-            Uncommitted = parts.Where(one => one.Reading.IsUncommitted).Sum(one => one.Reading.Lag),
-            IsBeyondEnd = parts.Exists(one => one.Reading.IsBeyondEnd),
-        };
+            _pauses = _pauses.With(waitMs, intervalMs);
+        }
+
+        JoinedOutlook joined = default;
+        for (var i = 0; i < readings.Count; i++)
+        {
+            joined.Add(readings[i], CourseOf(nowMs, readings[i]).Add(nowMs, readings[i], _pauses.UsualMs));
+        }
+
+        return joined.ToOutlook();
     }
 
     private static (string, int) KeyOf(LagReading reading) => (reading.Position.Topic, reading.Position.Index);

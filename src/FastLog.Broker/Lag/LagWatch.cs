@@ -1,4 +1,5 @@
 using FastLog.Broker.Coordinators;
+using FastLog.Broker.Groups;
 using FastLog.Broker.History;
 using FastLog.Cluster;
 using FastLog.Coordination;
@@ -9,7 +10,8 @@ namespace FastLog.Broker.Lag;
 
 /// <summary>
 /// Measures the groups that this broker coordinates, and the share partitions that it leads. It does so only when
-/// asked, and metrics, the history and requests share the results.
+/// asked, and metrics, the history and requests share the results. A measurement makes objects for each group, and
+/// none for each offset: those would live long enough to cause full collections.
 /// </summary>
 internal sealed class LagWatch
 {
@@ -21,7 +23,15 @@ internal sealed class LagWatch
     private readonly CoordinatorHost _coordinators;
     private readonly TimeProvider _time;
     private readonly long _startedAt;
+
+    // Measurements run one after the other, and use these again.
+    private readonly List<GroupOffset> _offsets = [];
+    private readonly List<LagReading> _readings = [];
+    private readonly List<(string Topic, int Index, long Lag)> _lags = [];
+    private readonly HashSet<string> _topics = [];
+
     private Dictionary<string, LagCourse> _courses = [];
+    private Watched _watched = new Dictionary<string, WatchedGroup>();
     private Task<Watched>? _measuring;
     private TimeSpan _freshUntil;
 
@@ -65,30 +75,65 @@ internal sealed class LagWatch
     {
         await previous.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         HashSet<(string Topic, int Index)> partitions = [];
-        var offsets = ListOffsets(partitions);
-        await Ranges.RefreshAsync(partitions, offsets.Select(offset => offset.Position)).ConfigureAwait(false);
+        ListOffsets(partitions);
+        await Ranges.RefreshAsync(partitions, _offsets.Select(offset => offset.Position)).ConfigureAwait(false);
         Dictionary<string, WatchedGroup> watched = [];
         (var before, _courses, var nowMs) = (_courses, [], (long)Now.TotalMilliseconds);
-        foreach (var group in offsets.GroupBy(offset => offset.Group))
+        for (var next = 0; next < _offsets.Count;)
         {
-            var course = _courses[group.Key] = before.GetValueOrDefault(group.Key) ?? new();
-            var readings = group.Select(ReadingOf).OfType<LagReading>().ToList();
-            if (readings.Count == group.Count())
+            var first = _offsets[next];
+            var isComplete = ReadGroup(ref next);
+            var course = before.GetValueOrDefault(first.Group) ?? new();
+            if (_courses.TryAdd(first.Group, course) && isComplete)
             {
-                var topics = readings.Select(one => one.Position.Topic).Distinct().Order(StringComparer.Ordinal);
-                var (outlook, lags) = (course.Add(nowMs, readings), readings.FindAll(one => !one.IsUncommitted));
-                watched[group.Key] = new(
-                    new KnownLag(lags.Sum(one => one.Lag), lags.Count, string.Join(',', topics), outlook.BehindMs),
-                    outlook,
-                    IsShared: group.First().ShareLag is not null,
-                    lags);
+                watched[first.Group] = Describe(first, course.Add(nowMs, _readings));
             }
         }
 
-        var freshTicks = Math.Clamp(offsets.Count * FreshTimePerOffset.Ticks, FreshTimeMin.Ticks, FreshTimeMax.Ticks);
+        var freshTicks = Math.Clamp(_offsets.Count * FreshTimePerOffset.Ticks, FreshTimeMin.Ticks, FreshTimeMax.Ticks);
         KeepsForLong = freshTicks > FreshTimeMin.Ticks;
         _freshUntil = Now + TimeSpan.FromTicks(freshTicks);
-        return watched;
+        return _watched = watched;
+    }
+
+    /// <summary>Takes the readings of the next group in the list; false if one of them is unknown.</summary>
+    private bool ReadGroup(ref int next)
+    {
+        var first = next;
+        _readings.Clear();
+        for (; next < _offsets.Count && _offsets[next].Group == _offsets[first].Group; next++)
+        {
+            if (ReadingOf(_offsets[next]) is { } reading)
+            {
+                _readings.Add(reading);
+            }
+        }
+
+        return _readings.Count == next - first;
+    }
+
+    /// <summary>Sums up the readings. A group whose lags are the same as before keeps their list.</summary>
+    private WatchedGroup Describe(GroupOffset first, Outlook outlook)
+    {
+        _lags.Clear();
+        _topics.Clear();
+        foreach (var reading in _readings)
+        {
+            _topics.Add(reading.Position.Topic);
+            if (!reading.IsUncommitted)
+            {
+                _lags.Add((reading.Position.Topic, reading.Position.Index, reading.Lag));
+            }
+        }
+
+        var topics = string.Join(',', _topics.Order(StringComparer.Ordinal));
+        return new(
+            new KnownLag(_lags.Sum(one => one.Lag), _lags.Count, topics, outlook.BehindMs),
+            outlook,
+            IsShared: first.ShareLag is not null,
+            _watched.GetValueOrDefault(first.Group)?.Lags is { } before && before.SequenceEqual(_lags)
+                ? before
+                : [.. _lags]);
     }
 
     private LagReading? ReadingOf(GroupOffset offset) => Ranges.ReadingAt(offset.Position) is { } reading
@@ -102,41 +147,25 @@ internal sealed class LagWatch
         }
         : null;
 
-    /// <summary>Lists whole groups until the list is full, and notes the partitions of all.</summary>
-    private List<GroupOffset> ListOffsets(HashSet<(string Topic, int Index)> partitions)
+    /// <summary>Lists whole groups, one after the other, until the list is full. Notes the partitions of all.</summary>
+    private void ListOffsets(HashSet<(string Topic, int Index)> partitions)
     {
-        List<GroupOffset> listed =
-        [
-            .. from led in _coordinators.Shares.Partitions.All
-               let figures = led.Measure()
-               where figures is not null
-               orderby led.Key.TopicId, led.Key.Partition
-               select new GroupOffset(
-                   led.Key.GroupId, new(figures.Topic, led.Key.Partition, figures.StartOffset), 0, figures.Lag),
-        ];
+        _offsets.Clear();
+        _offsets.AddRange(_coordinators.Shares.Partitions.All
+            .OrderBy(led => led.Key.GroupId, StringComparer.Ordinal)
+            .ThenBy(led => (led.Key.TopicId, led.Key.Partition))
+            .Select(led => (led.Key, Figures: led.Measure()))
+            .Where(led => led.Figures is not null)
+            .Select(led => new GroupOffset(
+                led.Key.GroupId,
+                new(led.Figures!.Topic, led.Key.Partition, led.Figures.StartOffset),
+                CommitAgeMs: 0,
+                led.Figures.Lag)));
         var wallMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
-        foreach (var runner in _coordinators.Groups.Shards.Runners)
+        _coordinators.Groups.LookAtEachGroup((shard, group) =>
         {
-            runner.Look(shard =>
-            {
-                foreach (var (group, offsets) in shard.Offsets.Groups)
-                {
-                    Add(shard, group, offsets);
-                }
-
-                foreach (var group in shard.Groups.All.Where(group => shard.Offsets.Find(group.Id) is null))
-                {
-                    Add(shard, group.Id, offsets: null);
-                }
-            });
-        }
-
-        return listed;
-
-        void Add(GroupShard shard, string group, GroupOffsets? offsets)
-        {
-            var (members, hasRoom) = (shard.Groups.Find(group), listed.Count < UnreadRecords.PositionsMax);
-            foreach (var (topic, ofTopic) in offsets?.Topics.AsEnumerable() ?? [])
+            var (members, hasRoom) = (shard.Groups.Find(group), _offsets.Count < UnreadRecords.PositionsMax);
+            foreach (var (topic, ofTopic) in shard.Offsets.Find(group)?.Topics.AsEnumerable() ?? [])
             {
                 var isAbandoned = members?.IsSubscribedTo(topic) != true;
                 foreach (var (index, committed) in ofTopic)
@@ -144,8 +173,9 @@ internal sealed class LagWatch
                     partitions.Add((topic, index));
                     if (hasRoom && committed.Offset >= 0 && Ranges.Exists(topic, index))
                     {
+                        var position = new Position(topic, index, committed.Offset);
                         var ageMs = Math.Max(0, wallMs - committed.CommitTimestampMs);
-                        listed.Add(new(group, new(topic, index, committed.Offset), ageMs, ShareLag: null, isAbandoned));
+                        _offsets.Add(new(group, position, ageMs, ShareLag: null, isAbandoned));
                     }
                 }
             }
@@ -153,9 +183,9 @@ internal sealed class LagWatch
             foreach (var (topic, index) in hasRoom && members is { IsEmpty: false } ? Uncommitted(shard, members) : [])
             {
                 partitions.Add((topic, index));
-                listed.Add(new(group, new(topic, index, 0), CommitAgeMs: 0, ShareLag: null, IsUncommitted: true));
+                _offsets.Add(new(group, new(topic, index, 0), CommitAgeMs: 0, ShareLag: null, IsUncommitted: true));
             }
-        }
+        });
     }
 
     private IEnumerable<(string Topic, int Index)> Uncommitted(GroupShard shard, Group group)
@@ -167,7 +197,7 @@ internal sealed class LagWatch
                 && Ranges.Exists(one.Topic, one.Index));
     }
 
-    private sealed record GroupOffset(
+    private readonly record struct GroupOffset(
         string Group,
         Position Position,
         long CommitAgeMs,

@@ -3,9 +3,9 @@ namespace FastLog.Broker.Lag;
 /// <summary>
 /// A partition's lag at moments that can be compared, such as just after each commit, and the direction that they
 /// show. It covers two minutes, or four moments if that is longer. While that shows no direction, it also keeps an
-/// older moment, the anchor, against which slow growth adds up. Immutable.
+/// older moment, the anchor, against which slow growth adds up. A mutable struct: do not copy it.
 /// </summary>
-internal readonly struct LagWindow
+internal struct LagWindow
 {
     private const long SpanMs = 120_000;
     private const long SpanMsMin = 10_000;
@@ -18,89 +18,123 @@ internal readonly struct LagWindow
     private const long NoiseMsMin = 2_000;
     private const long NoisePartsOfPause = 6;
 
-    private readonly Point[] _points;
+    private ShortList<Point> _points;
 
     // The anchor and, once it is old, its successor. Each had the highest lag of the window in its time.
-    private readonly Point[] _anchors;
+    private ShortList<Point> _anchors;
 
-    private LagWindow(Point[] points, Point[] anchors, double? growth) =>
-        (_points, _anchors, Growth) = (points, anchors, growth);
+    public readonly Point First => _points.Items[0];
 
-    public static LagWindow Empty { get; } = new([], [], null);
-
-    public Point First => _points[0];
-
-    public Point Last => _points[^1];
+    public readonly Point Last => _points.Items[^1];
 
     /// <summary>The moment from which <see cref="Growth"/> is measured.</summary>
-    public Point Base => _anchors is [var anchor, ..] ? anchor : First;
-
-    /// <summary>The same without all but its last moment.</summary>
-    public LagWindow Newest => new(_points is [.., var last] ? [last] : [], [], null);
+    public readonly Point Base => _anchors.Items is [var anchor, ..] ? anchor : First;
 
     /// <summary>By how many records a second the lag grows: 0 without a clear direction, and null if it is too early
     /// to say.</summary>
-    public double? Growth { get; }
+    public double? Growth { get; private set; }
 
     /// <summary>Whether there is more than one step, which a single burst could explain.</summary>
-    public bool HasSeveralSteps => _points.Length > 2;
+    public readonly bool HasSeveralSteps => _points.Items.Length > 2;
+
+    public void Clear()
+    {
+        _points.Clear();
+        Conclude(growth: null);
+    }
+
+    /// <summary>Forgets all but its last moment.</summary>
+    public void KeepNewest()
+    {
+        if (_points.Items is [.., var last])
+        {
+            Clear();
+            _points.Add(last);
+        }
+    }
 
     /// <summary>Adds a moment of a reader that usually pauses so long between commits.</summary>
-    public LagWindow With(Point point, long pauseMs)
+    public void Add(Point point, long pauseMs)
     {
-        Point[] points = [.. KeptFor(point), point];
-        var (first, spanMs) = (points[0], point.AtMs - points[0].AtMs);
+        MakeRoomFor(point);
+        _points.Add(point);
+        var (first, spanMs) = (First, point.AtMs - First.AtMs);
         if (spanMs < SpanMsMin)
         {
-            return new(points, [], null);
+            Conclude(growth: null);
+            return;
         }
 
         var noiseMs = Math.Max(NoiseMsMin, pauseMs / NoisePartsOfPause);
         var noise = 1 + (noiseMs * (double)(point.End - first.End) / spanMs);
-        if (HasDirection(points) && Math.Abs(point.Lag - first.Lag) > noise)
+        if (HasDirection(_points.Items) && Math.Abs(point.Lag - first.Lag) > noise)
         {
-            return new(points, [], GrowthBetween(first, point));
+            Conclude(GrowthBetween(first, point));
+            return;
         }
 
-        var anchors = spanMs < SpanMs ? _anchors : AnchorsFor(points, spanMs);
-        var creeps = anchors.Length > 0 && points.Min(one => one.Lag) - anchors[0].Lag > noise;
-        return new(points, anchors, creeps ? GrowthBetween(anchors[0], point) : 0);
+        if (spanMs >= SpanMs)
+        {
+            RenewAnchors(spanMs);
+        }
+
+        var creeps = !_anchors.Items.IsEmpty && ExtremesOf(_points.Items).Lowest.Lag - Base.Lag > noise;
+        Growth = creeps ? GrowthBetween(Base, point) : 0;
     }
 
     private static double GrowthBetween(Point from, Point to) => 1000.0 * (to.Lag - from.Lag) / (to.AtMs - from.AtMs);
 
     /// <summary>Records come in bursts, so the whole last third must lie above or below the first, and the second half
     /// must not go the other way.</summary>
-    private static bool HasDirection(Point[] points)
+    private static bool HasDirection(ReadOnlySpan<Point> points)
     {
-        var (lags, third) = (Array.ConvertAll(points, point => point.Lag), (points.Length + 2) / 3);
-        var (first, middle, last) = (lags[..third], lags[lags.Length / 2], lags[^third..]);
-        return (last.Min() > first.Max() && lags[^1] >= middle) || (last.Max() < first.Min() && lags[^1] <= middle);
+        var third = (points.Length + 2) / 3;
+        var (first, last) = (ExtremesOf(points[..third]), ExtremesOf(points[^third..]));
+        var (middle, newest) = (points[points.Length / 2].Lag, points[^1].Lag);
+        return (last.Lowest.Lag > first.Highest.Lag && newest >= middle)
+            || (last.Highest.Lag < first.Lowest.Lag && newest <= middle);
     }
 
-    private ReadOnlySpan<Point> KeptFor(Point point)
+    private static (Point Lowest, Point Highest) ExtremesOf(ReadOnlySpan<Point> points)
     {
-        var kept = _points.AsSpan();
-        if (kept is [.., var before, var last] && last.AtMs - before.AtMs < GapMsMin)
+        var (lowest, highest) = (points[0], points[0]);
+        foreach (var point in points)
         {
-            kept = kept[..^1];
+            lowest = point.Lag < lowest.Lag ? point : lowest;
+            highest = point.Lag > highest.Lag ? point : highest;
         }
 
-        while (kept.Length >= PointsKeptMin && point.AtMs - kept[1].AtMs >= SpanMs)
-        {
-            kept = kept[1..];
-        }
-
-        return kept;
+        return (lowest, highest);
     }
 
-    private Point[] AnchorsFor(Point[] points, long spanMs) => _anchors switch
+    /// <summary>Notes what the moments show without an anchor.</summary>
+    private void Conclude(double? growth)
     {
-        [] => [points.MaxBy(one => one.Lag)],
-        [.., var newest] when points[^1].AtMs - newest.AtMs >= SpansBetweenAnchors * spanMs =>
-            [newest, points.MaxBy(one => one.Lag)],
-        _ => _anchors,
-    };
+        _anchors.Clear();
+        Growth = growth;
+    }
+
+    private void MakeRoomFor(Point point)
+    {
+        if (_points.Items is [.., var before, var last] && last.AtMs - before.AtMs < GapMsMin)
+        {
+            _points.RemoveLast();
+        }
+
+        while (_points.Items.Length >= PointsKeptMin && point.AtMs - _points.Items[1].AtMs >= SpanMs)
+        {
+            _points.RemoveFirst(1);
+        }
+    }
+
+    private void RenewAnchors(long spanMs)
+    {
+        if (_anchors.Items is not [.., var newest] || Last.AtMs - newest.AtMs >= SpansBetweenAnchors * spanMs)
+        {
+            _anchors.RemoveFirst(Math.Max(0, _anchors.Items.Length - 1));
+            _anchors.Add(ExtremesOf(_points.Items).Highest);
+        }
+    }
 
     /// <summary>One moment.</summary>
     /// <param name="AtMs">When it was.</param>

@@ -14,7 +14,7 @@ internal enum Trend
 
 /// <summary>A group's lag in time, and its future if it goes on as it did lately. Null means unknown or never.
 /// </summary>
-internal sealed record Outlook(Trend Trend, long? BehindMs)
+internal readonly record struct Outlook(Trend Trend, long? BehindMs)
 {
     /// <summary>By how many records a second the lag grows in all; 0 without a clear direction.</summary>
     public double Growth { get; init; }
@@ -37,4 +37,7 @@ internal sealed record Outlook(Trend Trend, long? BehindMs)
 
     /// <summary>Whether somebody should look at the group, if it has members.</summary>
     public bool IsTroubled => Trend >= Trend.FallingBehind || IsBeyondEnd;
+
+    /// <summary>The shorter of two times, of which null is never.</summary>
+    public static long? Sooner(long? oneMs, long? otherMs) => oneMs is null || otherMs < oneMs ? otherMs : oneMs;
 }

@@ -26,7 +26,7 @@ internal sealed class PartitionCourse
 
     private readonly long _firstEnd;
     private RecentEnds _ends;
-    private LagWindow _window = LagWindow.Empty;
+    private LagWindow _window;
     private CommitPauses _pauses;
     private long _offset;
     private long _movedAtMs;
@@ -124,11 +124,12 @@ internal sealed class PartitionCourse
         if ((_wasStalled && hasMoved) || nowMs - previous.AtMs > ReadingGapMsMax)
         {
             // What came before says nothing about how the group works off what it has now.
-            (_window, _wasStalled) = (LagWindow.Empty, _wasStalled && !hasMoved);
+            _window.Clear();
+            _wasStalled &= !hasMoved;
         }
 
         var (commitAtMs, lateMs) = (CommitAtMs(nowMs, reading), Math.Max(LateMsMin, pauseMs / LatePartsOfPause));
-        _ends = _ends.With(nowMs, reading.End, lookBackMs: lateMs);
+        _ends.Add(nowMs, reading.End, lookBackMs: lateMs);
         if (hasMoved)
         {
             _movedAtMs = commitAtMs;
@@ -136,8 +137,12 @@ internal sealed class PartitionCourse
             _onTimeAtMs = _ends.IsReached(offset, commitAtMs - lateMs) ? commitAtMs : null;
             var end = _ends.At(commitAtMs) ?? reading.End;
             var lag = Math.Max(0, reading.Lag + reading.Expired - (reading.End - end));
-            _window = (_onTimeAtMs is null ? _window : LagWindow.Empty)
-                .With(new(commitAtMs, lag, end, reading.RetainedMs + (nowMs - commitAtMs)), pauseMs);
+            if (_onTimeAtMs is not null)
+            {
+                _window.Clear();
+            }
+
+            _window.Add(new(commitAtMs, lag, end, reading.RetainedMs + (nowMs - commitAtMs)), pauseMs);
         }
         else if (reading.IsUncommitted && previous.End <= _firstEnd && reading.End > _firstEnd)
         {
@@ -146,7 +151,8 @@ internal sealed class PartitionCourse
 
         if (reading.Lag == 0)
         {
-            (_window, _onTimeAtMs) = (LagWindow.Empty, offset > reading.End ? null : nowMs);
+            _window.Clear();
+            _onTimeAtMs = offset > reading.End ? null : nowMs;
         }
 
         _waitingSinceMs = reading.IsWaiting ? _waitingSinceMs ?? nowMs : null;
@@ -157,16 +163,23 @@ internal sealed class PartitionCourse
     /// </summary>
     private void FollowRest(long nowMs, LagReading reading, bool isStalled, long pauseMs)
     {
-        if (isStalled != _wasStalled)
+        if (isStalled && !_wasStalled)
         {
-            _window = isStalled ? _window.Newest : LagWindow.Empty;
+            _window.KeepNewest();
+        }
+        else if (!isStalled && _wasStalled)
+        {
+            _window.Clear();
         }
 
         if (reading.Lag > 0 && (isStalled || reading.Expired > _expired))
         {
-            _window = _window.With(new(nowMs, reading.Lag + reading.Expired, reading.End, reading.RetainedMs), pauseMs);
+            _window.Add(new(nowMs, reading.Lag + reading.Expired, reading.End, reading.RetainedMs), pauseMs);
             // Thousands of groups may rest in quiet topics, and one moment says all about each.
-            _window = isStalled && _window.First.End == reading.End ? _window.Newest : _window;
+            if (isStalled && _window.First.End == reading.End)
+            {
+                _window.KeepNewest();
+            }
         }
 
         (_wasStalled, _expired) = (isStalled, reading.Expired);
@@ -184,17 +197,14 @@ internal sealed class PartitionCourse
                 (_window.Base.RetainedMs - _window.Last.RetainedMs) / (double)(_window.Last.AtMs - _window.Base.AtMs),
             _ => null,
         };
-        long?[] overtakenInMs =
-        [
-            reading.Expired > 0 ? 0 : null,
+        var overtakenInMs = reading.Expired > 0 ? 0 : Outlook.Sooner(
             TimeLeftMs(reading.RetainedMs, agingPerMs),
-            TimeLeftMs(1 - reading.RetainedBytesShare, reading.RetainedBytesShare / reading.Lag * growth / 1000),
-        ];
+            TimeLeftMs(1 - reading.RetainedBytesShare, reading.RetainedBytesShare / reading.Lag * growth / 1000));
         return new(trend, reading.AgeMs)
         {
             Growth = growth,
             CaughtUpInMs = caughtUpInMs,
-            OvertakenInMs = overtakenInMs.Min() > caughtUpInMs ? null : overtakenInMs.Min(),
+            OvertakenInMs = overtakenInMs > caughtUpInMs ? null : overtakenInMs,
         };
     }
 }

@@ -15,7 +15,7 @@ internal sealed class PartitionRanges(ClusterNode node, UnreadRecords own, TimeP
     private static readonly TimeSpan AnswerTimeMax = TimeSpan.FromSeconds(1);
 
     private Dictionary<(Guid TopicId, int Index), Extent> _told = [];
-    private Dictionary<Position, UnreadStart> _unread = [];
+    private Dictionary<Position, Unread> _unread = [];
 
     /// <summary>Whether there is such a partition; a group may remember one that is gone.</summary>
     public bool Exists(string topic, int index) => node.Image.FindTopic(topic)?.FindPartition(index) is not null;
@@ -36,10 +36,9 @@ internal sealed class PartitionRanges(ClusterNode node, UnreadRecords own, TimeP
             return null;
         }
 
-        var unread = Volatile.Read(ref _unread).GetValueOrDefault(position);
-        var first = Math.Max(Math.Max(position.Offset, start), unread?.FirstOffset ?? 0);
-        // A position that had no lag when the leaders were asked has only records that came since.
-        long? ageMs = unread is null ? 0 : unread.AgeMs >= 0 ? unread.AgeMs : null;
+        var unread = Volatile.Read(ref _unread).GetValueOrDefault(position, Unread.None);
+        var first = Math.Max(Math.Max(position.Offset, start), unread.FirstOffset);
+        long? ageMs = unread.AgeMs >= 0 ? unread.AgeMs : null;
         return new(position, Math.Max(0, end - first), ageMs)
         {
             End = end,
@@ -47,8 +46,8 @@ internal sealed class PartitionRanges(ClusterNode node, UnreadRecords own, TimeP
             // A single offset may have been a transaction marker.
             Expired = start - position.Offset > 1 ? start - position.Offset : 0,
             IsOffline = node.Image.FindTopic(position.Topic)?.FindPartition(position.Index)?.Leader < 0,
-            RetainedMs = unread?.RetentionMs >= 0 ? unread.RetentionMs - ageMs : null,
-            RetainedBytesShare = unread?.RetainedBytesShare ?? 0,
+            RetainedMs = unread.RetentionMs >= 0 ? unread.RetentionMs - ageMs : null,
+            RetainedBytesShare = unread.RetainedBytesShare,
         };
     }
 
@@ -85,12 +84,18 @@ internal sealed class PartitionRanges(ClusterNode node, UnreadRecords own, TimeP
         var leaders = wanted.Where(item => answers.ContainsKey(item.Name)).ToDictionary(at => at.Name, at => at.Leader);
         var finding = positions.Where(at => at.Offset < Find(at.Topic, at.Index)?.End).Distinct()
             .GroupBy(at => leaders.GetValueOrDefault((at.Topic, at.Index), node.NodeId))
-            .Select(async led => led.Zip(await FindUnreadAsync(led.Key, [.. led]).ConfigureAwait(false)));
+            .Select(async led => (Positions: led, Starts: await FindUnreadAsync(led.Key, led).ConfigureAwait(false)));
         var found = await Task.WhenAll(finding).ConfigureAwait(false);
-        Volatile.Write(ref _unread, found.SelectMany(ofLeader => ofLeader).ToDictionary());
+        Dictionary<Position, Unread> unread = new(found.Sum(led => led.Positions.Count()));
+        foreach (var (position, start) in found.SelectMany(led => led.Positions.Zip(led.Starts)))
+        {
+            unread[position] = new(start.FirstOffset, start.AgeMs, start.RetentionMs, start.RetainedBytesShare);
+        }
+
+        Volatile.Write(ref _unread, unread);
     }
 
-    private async Task<IEnumerable<UnreadStart>> FindUnreadAsync(int leaderId, Position[] positions)
+    private async Task<IEnumerable<UnreadStart>> FindUnreadAsync(int leaderId, IEnumerable<Position> positions)
     {
         if (leaderId == node.NodeId)
         {
@@ -104,7 +109,7 @@ internal sealed class PartitionRanges(ClusterNode node, UnreadRecords own, TimeP
             (asked.Topic, asked.PartitionIndex, asked.Offset) = position;
         }
 
-        var unknown = Enumerable.Repeat(new UnreadStart(), positions.Length);
+        var unknown = Enumerable.Repeat(new UnreadStart(), request.UnreadFrom.Count);
         // The leader may wait for its disk first.
         using var late = new CancellationTokenSource(2 * AnswerTimeMax, time);
         try
@@ -155,4 +160,11 @@ internal sealed class PartitionRanges(ClusterNode node, UnreadRecords own, TimeP
 
     /// <summary>A partition's range. It is old if its leader did not tell it when it was last asked.</summary>
     public readonly record struct Extent(long Start, long End, bool IsOld);
+
+    /// <summary>What a leader said of a position, without an object for each.</summary>
+    private readonly record struct Unread(long FirstOffset, long AgeMs, long RetentionMs, double RetainedBytesShare)
+    {
+        /// <summary>A position that had no lag when the leaders were asked has only records that came since.</summary>
+        public static Unread None => new(FirstOffset: 0, AgeMs: 0, RetentionMs: -1, RetainedBytesShare: 0);
+    }
 }

@@ -30,16 +30,18 @@ internal sealed class UnreadRecords(ClusterNode node, TimeProvider time)
     private Dictionary<Key, Found> _older = [];
     private long _recentSince = time.GetTimestamp();
 
-    /// <summary>One answer for each position. It is empty for null, and for a partition that is not led here.</summary>
-    public async Task<UnreadStart[]> FindAsync(IEnumerable<Position?> positions)
+    /// <summary>One answer for each position, made when it is read. It is empty for null, and for a partition that is
+    /// not led here.</summary>
+    public async Task<IEnumerable<UnreadStart>> FindAsync(IEnumerable<Position?> positions)
     {
         var asked = positions.Select(Resolve).ToList();
         using var late = new CancellationTokenSource(DiskWaitMax, time);
-        var searching = Task.WhenAll(asked.OfType<Place>().Distinct().Where(NeedsSearch)
-            .GroupBy(place => place.Led.Disk, place => (Action)(() => Search(place)))
-            .Select(searches => _disks.GetOrAdd(searches.Key, disk => new(disk, time)).RunAsync(searches, late.Token)));
+        var searching = Task.WhenAll(asked.Where(place => place is { } known && NeedsSearch(known))
+            .Select(place => place!.Value).Distinct().GroupBy(place => place.Led.Disk)
+            .Select(places => _disks.GetOrAdd(places.Key, disk => new(disk, time))
+                .RunAsync(places.Select(place => (Action)(() => Search(place))), late.Token)));
         await searching.WaitAsync(late.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return [.. asked.Select(place => place is null ? new UnreadStart() : Describe(place))];
+        return asked.Select(place => place is { } known ? Describe(known) : new UnreadStart());
     }
 
     /// <summary>Estimates a tiered record's time from the newest ones of its segment and of the one before.</summary>
@@ -120,12 +122,18 @@ internal sealed class UnreadRecords(ClusterNode node, TimeProvider time)
     {
         lock (_gate)
         {
-            if (!_recent.TryGetValue(place.Key, out var found) && _older.Remove(place.Key, out found))
+            if (_recent.TryGetValue(place.Key, out var found))
             {
-                Remember(place, found);
+                return found;
             }
 
-            return found ?? new(place.Offset, TimestampMs: null, IsUndecided: false, At: 0);
+            if (!_older.Remove(place.Key, out found))
+            {
+                return new(place.Offset, TimestampMs: null, IsUndecided: false, At: 0);
+            }
+
+            Remember(place, found);
+            return found;
         }
     }
 
@@ -142,11 +150,11 @@ internal sealed class UnreadRecords(ClusterNode node, TimeProvider time)
         }
     }
 
-    private sealed record Place(Partition Led, long Offset)
+    private readonly record struct Place(Partition Led, long Offset)
     {
         public Key Key { get; } = (Led.Replica.TopicId, Led.Index, Led.LeaderEpoch, Offset);
     }
 
     /// <summary>What a search returned, and when. An undecided record's transaction may still be aborted.</summary>
-    private sealed record Found(long Offset, long? TimestampMs, bool IsUndecided, long At);
+    private readonly record struct Found(long Offset, long? TimestampMs, bool IsUndecided, long At);
 }

@@ -24,7 +24,7 @@ internal sealed class LagAnswers(ClientService broker, RequestContext context, D
         var isNode = context.MayBeNode();
         var positions = request.UnreadFrom.Take(UnreadRecords.PositionsMax).Select(at =>
             isNode || MaySeeTopic(at.Topic) ? new Position(at.Topic, at.PartitionIndex, at.Offset) : (Position?)null);
-        response.Unread.AddRange((await broker.Lags.Unread.FindAsync(positions).ConfigureAwait(false)).AsSpan());
+        response.Unread.AddRange(await broker.Lags.Unread.FindAsync(positions).ConfigureAwait(false));
         if (AsksForOutlooks(request))
         {
             AddOutlooks(request, await broker.Lags.ReadAsync().ConfigureAwait(false));

@@ -220,6 +220,22 @@ public sealed class LagCourseTests
         Assert.Empty(_course.Uncommitted);
     }
 
+    [Theory]
+    [InlineData(100)]
+    [InlineData(50)]
+    [InlineData(0)]
+    public void A_reading_allocates_nothing_whether_the_group_keeps_up_falls_behind_or_rests(long readPerSecond)
+    {
+        var readings = new LagReading[1];
+
+        Assert.Equal(0, Allocations.OfSteadyState(() =>
+        {
+            _second += 15;
+            readings[0] = At(0, (readPerSecond * _second) - (readPerSecond / 10));
+            _course.Add(1000 * _second, readings);
+        }));
+    }
+
     private LagReading At(int index, long offset) => new(new("t", index, offset), (100 * _second) - offset, AgeMs: 1);
 
     private List<Outlook> RunBoth(int seconds, Func<long, LagReading[]> read) =>
