@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.RegularExpressions;
 
 namespace FastLog.LoadGen.Tests;
 
@@ -15,6 +16,9 @@ public sealed class GrowthTests : IDisposable
     [InlineData("topics", "2")]
     [InlineData("connections", "2")]
     [InlineData("groups", "1")]
+    [InlineData("offsets", "200")]
+    [InlineData("producers", "100")]
+    [InlineData("acls", "5")]
     [InlineData("records", "1,000")]
     [InlineData("log", "10")]
     public async Task A_dimension_prints_its_table_and_leaves_nothing_behind(string dimension, string size)
@@ -24,6 +28,12 @@ public sealed class GrowthTests : IDisposable
         Assert.Contains($"{dimension}: N is {size}.", output, StringComparison.Ordinal);
         Assert.All(["create", "metadata", "produce", "fetch", "delete"], step =>
             Assert.Matches($@"\| {step} +(\| +[\d.,]+ ){{2}}.*x \|\n", output));
+        // The third of four costs is the longest pause, which a broker that starts does not have.
+        Assert.Contains("| longest pause ms |", output, StringComparison.Ordinal);
+        Assert.Matches(@"\| produce +(\|[^|]+){6}(\| +[\d.,]+ ){2}", output);
+        Assert.Equal(
+            dimension != "connections",
+            Regex.IsMatch(output, @"\| start after kill +(\| +[\d.,]+ ){2}(\|[^|]+){4}(\| +){3}\|"));
         Assert.Empty(_folder.GetFileSystemInfos());
     }
 

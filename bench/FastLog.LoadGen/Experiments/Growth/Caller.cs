@@ -12,11 +12,15 @@ internal sealed class Caller(BrokerConnection connection, CancellationToken canc
     private const short LastFetchVersionWithNames = 12;
     private const int TimeoutMs = 600_000;
 
-    /// <summary>A batch of one record, whose value is zeros.</summary>
-    public static byte[] BatchOf(int valueBytes)
+    /// <summary>A batch of one record, whose value is zeros. With a producer id it is that producer's first.</summary>
+    public static byte[] BatchOf(int valueBytes, long producerId = RecordBatchHeader.NoProducerId)
     {
         using RecordBatchBuilder builder = new();
-        builder.Begin();
+        var isIdempotent = producerId != RecordBatchHeader.NoProducerId;
+        builder.Begin(
+            producerId: producerId,
+            producerEpoch: isIdempotent ? (short)0 : RecordBatchHeader.NoProducerEpoch,
+            baseSequence: isIdempotent ? 0 : RecordBatchHeader.NoSequence);
         builder.TryAppend(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), "key"u8, new byte[valueBytes]);
         return builder.Build().ToArray();
     }
@@ -56,13 +60,17 @@ internal sealed class Caller(BrokerConnection connection, CancellationToken canc
     }
 
     /// <summary>Writes a batch to each partition, with acks=all.</summary>
-    public async Task ProduceAsync(string topic, int partitionsCount, byte[] batch)
+    public Task ProduceAsync(string topic, int partitionsCount, byte[] batch) =>
+        ProduceAsync(topic, partitionsCount, _ => batch);
+
+    /// <summary>The same with a batch of its own for each partition.</summary>
+    public async Task ProduceAsync(string topic, int partitionsCount, Func<int, byte[]> batchOf)
     {
         ProduceRequest request = new() { Acks = -1, TimeoutMs = TimeoutMs };
         request.TopicData.Add().Name = topic;
         for (var index = 0; index < partitionsCount; index++)
         {
-            request.TopicData[0].PartitionData.Add(new() { Index = index, Records = new RecordsField(batch) });
+            request.TopicData[0].PartitionData.Add(new() { Index = index, Records = new RecordsField(batchOf(index)) });
         }
 
         foreach (var partition in (await AskAsync(request)).Responses[0].PartitionResponses)

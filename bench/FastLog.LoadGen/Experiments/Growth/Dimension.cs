@@ -15,8 +15,9 @@ internal static class Dimension
     private const double DivisorMin = 0.005;
 
     public static readonly Figure CpuSeconds = new("CPU s");
+    public static readonly Figure LongestPauseMs = new("longest pause ms");
 
-    private static readonly Figure[] Costs = [Seconds, CpuSeconds, ResidentMegabytes];
+    private static readonly Figure[] Costs = [Seconds, CpuSeconds, LongestPauseMs, ResidentMegabytes];
     private static readonly Figure[] Shown = [.. Costs.SelectMany(cost => new[] { cost, Tenfold(cost), Grown(cost) })];
 
     public static IReadOnlyList<Scenario> All { get; } =
@@ -25,13 +26,21 @@ internal static class Dimension
         ManyPartitions.Of("topics", 2_000, topicSize: 1),
         Of("connections", 2_000, ManyConnections.Work, ManyConnections.RunAsync, ManyConnections.CountMax),
         Of("groups", 1_000, ManyGroups.Work, ManyGroups.RunAsync),
+        Of("offsets", 200_000, ManyOffsets.Work, ManyOffsets.RunAsync),
+        Of("producers", 100_000, ManyProducers.Work, ManyProducers.RunAsync),
+        Of("acls", 5_000, ManyAcls.Work, ManyAcls.RunAsync, settings: ManyAcls.Settings),
         Of("records", 1_000_000, LargeRecords.Work, LargeRecords.RunAsync),
         Of("log", 10_000, LongLog.Work, LongLog.RunAsync),
     ];
 
     /// <summary>The size is the smaller of the two, and its bound the most that the machine allows.</summary>
     public static Scenario Of(
-        string name, int size, string work, Func<Steps, int, Task> take, int sizeMax = int.MaxValue)
+        string name,
+        int size,
+        string work,
+        Func<Steps, int, Task> take,
+        int sizeMax = int.MaxValue,
+        string[]? settings = null)
     {
         return new(name, $"N {work}", RunAsync) { Figures = Shown };
 
@@ -51,7 +60,7 @@ internal static class Dimension
 
         async Task<List<(string Step, Sample Cost)>> MeasureAsync(Trial trial, int count)
         {
-            await using var steps = new Steps(trial);
+            await using var steps = new Steps(trial, settings ?? []);
             await steps.StartAsync();
             await take(steps, count);
             return steps.Costs;

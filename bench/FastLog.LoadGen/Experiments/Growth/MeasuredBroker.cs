@@ -6,7 +6,7 @@ using FastLog.LoadGen.Targets;
 namespace FastLog.LoadGen.Experiments.Growth;
 
 /// <summary>One process of a broker after another on the same directory, and what they use.</summary>
-internal sealed class MeasuredBroker(string program, string logDirectory) : IAsyncDisposable
+internal sealed class MeasuredBroker(string program, string logDirectory, string[] moreSettings) : IAsyncDisposable
 {
     private readonly string _outputFile = Path.GetTempFileName();
     private BrokerProcess? _process;
@@ -28,6 +28,7 @@ internal sealed class MeasuredBroker(string program, string logDirectory) : IAsy
             // The members of groups send no heartbeats, which would be work that depends on the time.
             "group.consumer.session.timeout.ms=3600000",
             "group.consumer.max.session.timeout.ms=3600000",
+            .. moreSettings,
         ];
         _process = BrokerProcess.Start(program, Endpoint.ToString(), settings, _outputFile);
         return _process.WaitUntilReadyAsync(Timeout.InfiniteTimeSpan, cancellation);

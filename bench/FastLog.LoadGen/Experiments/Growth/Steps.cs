@@ -21,11 +21,12 @@ internal sealed class Steps : IAsyncDisposable
     private readonly Commentary _progress;
     private readonly MeasuredBroker _broker;
     private readonly CancellationToken _cancellation;
+    private Bystander? _bystander;
 
-    public Steps(Trial trial)
+    public Steps(Trial trial, string[] settings)
     {
         LogDirectory = Directory.CreateDirectory(trial.Stage.Bench.Folders[0].Below("growth")).FullName;
-        _broker = new MeasuredBroker(trial.Plan.Server, LogDirectory);
+        _broker = new MeasuredBroker(trial.Plan.Server, LogDirectory, settings);
         (_progress, _cancellation) = (trial.Progress, trial.Cancellation);
     }
 
@@ -34,7 +35,7 @@ internal sealed class Steps : IAsyncDisposable
     /// <summary>A connection to the broker that runs now.</summary>
     public Caller Caller { get; private set; } = null!;
 
-    /// <summary>What each took, and the memory after it.</summary>
+    /// <summary>What each took, its longest pause, and the memory after it. A stop or a start has no pause.</summary>
     public List<(string Step, Sample Cost)> Costs { get; } = [];
 
     /// <summary>Works on several at a time.</summary>
@@ -43,12 +44,19 @@ internal sealed class Steps : IAsyncDisposable
 
     public async Task MeasureAsync(string step, Func<Task> work)
     {
-        var cpuSeconds = _broker.CpuSeconds;
+        var (cpuSeconds, bystander) = (_broker.CpuSeconds, _bystander);
         var clock = Stopwatch.StartNew();
-        await work();
+        var working = Task.Run(async () =>
+        {
+            await work();
+            clock.Stop();
+        });
+        var pause = bystander is null ? (TimeSpan?)null : await bystander.WatchAsync(working);
+        await working;
         Costs.Add((step, new()
         {
             [Seconds] = clock.Elapsed.TotalSeconds,
+            [Dimension.LongestPauseMs] = pause?.TotalMilliseconds,
             [Dimension.CpuSeconds] = _broker.CpuSeconds - cpuSeconds,
             [ResidentMegabytes] = _broker.ResidentBytes / 1e6,
         }));
@@ -68,8 +76,10 @@ internal sealed class Steps : IAsyncDisposable
     /// <param name="check">Ends each start, by finding what was there before.</param>
     public async Task MeasureRestartsAsync(Func<Task> check)
     {
+        await DismissBystanderAsync();
         await MeasureAsync("stop", StopAsync);
         await MeasureAsync("start", StartAndCheckAsync);
+        await DismissBystanderAsync();
         await _broker.KillAsync();
         await MeasureAsync("start after kill", StartAndCheckAsync);
 
@@ -84,14 +94,20 @@ internal sealed class Steps : IAsyncDisposable
     {
         await _broker.StartAsync(_cancellation);
         Caller = await ConnectAsync();
+        _bystander = new Bystander(await OpenAsync(), _cancellation);
+        // The first request of a kind waits for the compiler.
+        await _bystander.AskAsync();
     }
 
-    public Task StopAsync() => _broker.StopAsync(_cancellation);
+    public async Task StopAsync()
+    {
+        await DismissBystanderAsync();
+        await _broker.StopAsync(_cancellation);
+    }
 
     public async Task<Caller> ConnectAsync()
     {
-        var connection = await BrokerConnection.OpenAsync(
-            _broker.Endpoint, Patient, _pool, continuesOnReadLoop: false, _cancellation);
+        var connection = await OpenAsync();
         _connections.Enqueue(connection);
         return new Caller(connection, _cancellation);
     }
@@ -108,7 +124,17 @@ internal sealed class Steps : IAsyncDisposable
     {
         await _broker.DisposeAsync();
         await DisconnectAllAsync();
+        await DismissBystanderAsync();
         _pool.Dispose();
         Directory.Delete(LogDirectory, recursive: true);
+    }
+
+    private async Task<BrokerConnection> OpenAsync() =>
+        await BrokerConnection.OpenAsync(_broker.Endpoint, Patient, _pool, continuesOnReadLoop: false, _cancellation);
+
+    private async Task DismissBystanderAsync()
+    {
+        await using var dismissed = _bystander;
+        _bystander = null;
     }
 }
