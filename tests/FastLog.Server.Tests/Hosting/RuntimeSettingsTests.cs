@@ -1,0 +1,15 @@
+using System.Text.Json.Nodes;
+
+namespace FastLog.Server.Tests.Hosting;
+
+public sealed class RuntimeSettingsTests
+{
+    // A blocking collection of a large heap stops a node for longer than the others wait for it.
+    [Fact]
+    public void Full_collections_run_beside_the_requests()
+    {
+        var config = JsonNode.Parse(File.ReadAllText($"{Checkout.Executable}.runtimeconfig.json"))!;
+
+        Assert.True((bool?)config["runtimeOptions"]!["configProperties"]!["System.GC.Concurrent"]);
+    }
+}
