@@ -120,6 +120,9 @@ internal sealed class OffsetCheckpoints(DirectoryResources resources, string dir
         {
             if (_offsets.TryGetValue(partition, out long present) && present > offset)
                 Change(offsets => offsets[partition] = offset);
+            // The file may still have a higher one.
+            if (_dropped.Contains(partition))
+                WriteDropped();
         }
     }
 
