@@ -6,7 +6,15 @@ namespace FastLog.Storage.Disk;
 internal static class MissingPages
 {
     /// <summary>The first such position of a range; the range's end if there is none.</summary>
-    public static long FindFirst(SafeFileHandle handle, long start, long end)
+    public static long FindFirst(SafeFileHandle handle, long start, long end) =>
+        FindFirst(handle, start, end, isCached: false);
+
+    /// <summary>Whether it is certain that no page of a range is cached.</summary>
+    public static bool AreAll(SafeFileHandle handle, long start, long end) =>
+        start < end && FindFirst(handle, start, end, isCached: true) == end;
+
+    // Where the kernel does not say, the search ends.
+    private static long FindFirst(SafeFileHandle handle, long start, long end, bool isCached)
     {
         // Only a mapping can be asked. Nothing touches it, so no page is read for it.
         var pageBytes = Environment.SystemPageSize;
@@ -25,9 +33,12 @@ internal static class MissingPages
             var askedBytes = Math.Min(end - position, (long)pages.Length * pageBytes);
             var count = (int)((askedBytes + pageBytes - 1) / pageBytes);
             var isKnown = Libc.FindCachedPages(mapped + (nint)(position - first), (nuint)askedBytes, pages) == 0;
-            if ((isKnown ? pages[..count].IndexOf((byte)0) : 0) is >= 0 and var missing)
+            var found = !isKnown ? 0
+                : isCached ? pages[..count].IndexOfAnyExcept((byte)0)
+                : pages[..count].IndexOf((byte)0);
+            if (found >= 0)
             {
-                position += (long)missing * pageBytes;
+                position += (long)found * pageBytes;
                 break;
             }
         }

@@ -1,5 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using FastLog.Records;
+using FastLog.Storage.Disk;
 
 namespace FastLog.Storage;
 
@@ -51,6 +53,12 @@ internal static class CachedPages
     // Reads each step, drops all pages up to its end, and reads it again.
     private static void Reconcile(IFile file, long position)
     {
+        // After a reboot nothing is cached, and both reads would go to the device.
+        if (LinuxCalls.AreUsed && file.Handle is { } handle && MissingPages.AreAll(handle, position, file.Length))
+        {
+            return;
+        }
+
         var buffer = ArrayPool<byte>.Shared.Rent(2 * StepBytes);
         try
         {
