@@ -18,6 +18,9 @@ internal sealed class NodeMaintenance(
     // Kafka's log.flush.scheduler has a period of this order too.
     private const long ShortPeriodMs = 1000;
 
+    // A start after a crash reads about what was written in this time, and a disk reads as fast as it writes.
+    private const long BusyLogsPeriodMs = 5 * 1000;
+
     // A file is closed at the second look that finds it unused. Opening it again costs microseconds.
     private const long IdleFilesPeriodMs = 60 * 1000;
 
@@ -43,6 +46,7 @@ internal sealed class NodeMaintenance(
         OnDisks(ShortPeriodMs, LookAtSpace);
         OnDisks(ShortPeriodMs, LookAtSegments);
         OnDisks(given.RecoveryPointCheckpointIntervalMs, directory => directory.CheckpointRecoveryPoints());
+        OnDisks(BusyLogsPeriodMs, directory => directory.CheckpointBusyLogs());
         OnDisks(given.HighWatermarkCheckpointIntervalMs, CheckpointHighWatermarks);
         OnDisks(IdleFilesPeriodMs, directory => directory.CloseIdleFiles());
         OnDisks(given.LogRetentionCheckIntervalMs, DeleteOldSegments, given.LogInitialTaskDelayMs);

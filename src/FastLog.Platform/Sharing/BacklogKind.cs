@@ -23,4 +23,7 @@ internal enum BacklogKind
 
     /// <summary>Logs are scrubbed. A pass keeps its own schedule, so nobody measures its backlog.</summary>
     Scrubbing,
+
+    /// <summary>Checkpoints write producer snapshots. They too keep their own schedule.</summary>
+    Snapshots,
 }

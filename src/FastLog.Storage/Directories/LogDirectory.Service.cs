@@ -10,10 +10,15 @@ public sealed partial class LogDirectory
     private const int SyncAllLogsMin = 16;
 
     /// <summary>
-    /// Writes recovery-point-offset-checkpoint (and the epoch tables it relies on): the less lies beyond it, the less a
-    /// restart after a crash reads. For the broker's scheduler (log.flush.offset.checkpoint.interval.ms).
+    /// Writes recovery-point-offset-checkpoint (and the epoch tables it relies on) and the producer snapshots that are
+    /// due: the less lies beyond them, the less a restart after a crash reads. For the broker's scheduler
+    /// (log.flush.offset.checkpoint.interval.ms).
     /// </summary>
-    public void CheckpointRecoveryPoints() => Guarded(WriteRecoveryPoints);
+    public void CheckpointRecoveryPoints()
+    {
+        Guarded(() => TakeSnapshots(dueBytesMin: 0));
+        Guarded(WriteRecoveryPoints);
+    }
 
     /// <summary>
     /// Writes replication-offset-checkpoint (replica.high.watermark.checkpoint.interval.ms), and what else of these logs a
@@ -205,8 +210,15 @@ public sealed partial class LogDirectory
             _flusher.CatchUpNow([.. _logs.Values.Select(log => log.Commits).Where(log => log.NeedsCatchUp)]);
         _resources.OpenFiles.KeepBound();
         WriteEpochsTogether();
+        WriteRecoveryPointsOf(_logs.Select(entry => entry.Value));
+        Checkpoints.WriteDropped();
+        DiskLimit.Store();
+    }
+
+    private void WriteRecoveryPointsOf(IEnumerable<PartitionLog> logs)
+    {
         List<(SegmentSet Log, long Point)> points = [];
-        foreach ((_, PartitionLog log) in _logs)
+        foreach (var log in logs.Where(log => log.Set.Home == this))
         {
             // The point is taken first: the epochs stored after it cover at least as much.
             points.Add((log.Set, log.RecoveryPoint));
@@ -219,9 +231,6 @@ public sealed partial class LogDirectory
             points.RemoveAll(entry => Find(entry.Log.Partition)?.Set != entry.Log);
             Checkpoints.WriteRecoveryPoints(points, _logs.Keys);
         }
-
-        Checkpoints.WriteDropped();
-        DiskLimit.Store();
     }
 
     private void Close()

@@ -25,7 +25,7 @@ public sealed class PartitionFiles
                 MetadataSnapshots.Add(name);
             else if (IsIndex(name, out offset))
                 (names.Contains(SegmentNames.Of(offset, SegmentNames.Log)) ? Indexes : Leftovers).Add(name);
-            else if (!KnownNames.Contains(name))
+            else if (!KnownNames.Contains(name) && Segments.IndexMark.Parse(name) is null)
                 Leftovers.Add(name);
         }
         BaseOffsets.Sort();

@@ -46,6 +46,7 @@ public sealed partial class PartitionLog
                 else
                     active.Appender.SyncIndexes();
                 Producers.WriteProducerSnapshot(Set.Store, LogEndOffset, Set.Store.Space.UseReserve);
+                Snapshots.MarkEnd(isOneOfMany);
                 Aids.WriteEpochs();
                 if (!isOneOfMany || Set.HasUnsyncedNames)
                     Set.Store.SyncDirectory();

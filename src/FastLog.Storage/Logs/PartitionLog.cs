@@ -177,6 +177,8 @@ public sealed partial class PartitionLog
 
     internal RecoveryAids Aids => new(Set);
 
+    internal Parts.LogSnapshots Snapshots => new(Set, Commits, Producers);
+
     /// <summary>
     /// Does a small write to a file beside the log that a full disk must not stop. It may be begun again, so it must leave
     /// nothing half done. The directory's own name is synced with it: the first flush may be long in coming.

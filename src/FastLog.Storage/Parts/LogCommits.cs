@@ -187,6 +187,31 @@ internal sealed class LogCommits(SegmentSet set) : IScheduledLog
             Uncache(flush);
     }
 
+    /// <summary>
+    /// A catch-up on the caller's thread, which holds the shape lock. One of the flusher would hurry all that it has
+    /// spread out. It also moves the recovery point of a log that acknowledges without a sync.
+    /// </summary>
+    public void SyncBesideFlusher()
+    {
+        if (!TryBeginCatchUp(set.Home, out var flush))
+        {
+            return;
+        }
+
+        // The point may pass a roll only when the flusher has synced what that has left to it.
+        flush.IsCommitted = !flush.HasRolled;
+        WhileHeld(flush.Segments[^1], flush.Segments[^1].Appender.SyncRecords);
+        set.Home.SyncNames();
+        if (flush.IsCommitted)
+        {
+            // Only the flusher acknowledges.
+            using var memory = set.InMemory();
+            set.Offsets.Commit(Math.Min(flush.TargetOffset, set.DurableEndOffset));
+        }
+
+        CompleteCatchUp(flush);
+    }
+
     /// <summary>Syncs the files as they are, asking for no lock: all that was committed is then in them.</summary>
     public void SyncFiles() => SyncSegments(set.Segments, recoveryPoint: -1, target: long.MaxValue);
 

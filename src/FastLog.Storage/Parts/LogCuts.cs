@@ -136,6 +136,9 @@ internal sealed class LogCuts(SegmentSet set, LogCommits commits, LogProducers p
             set.Store.Remove(segment, set.Config.FileDeleteDelayMs);
             set.Store.Snapshot(segment.BaseOffset).DeleteUnsynced();
         }
+
+        var baseOffset = set.Segments[0].BaseOffset;
+        set.Store.DeleteMarks(set.Store.ListMarks().FindAll(mark => mark.Offset <= baseOffset), set.Segments);
     }
 
     /// <summary>Cuts within the log; false, and nothing is changed, when it would end before its start.</summary>

@@ -206,7 +206,7 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
         var sound = set.Segments.Where(segment => !segment.IsDamaged).ToArray();
         var unindexed = set.Segments.Where(segment => segment.NextOffset > set.Damage.UnreplayedOffset);
         var replay = NewReplay(set.Segments);
-        var producers = replay.Rebuild(unindexed.Select(segment => segment.BaseOffset).ToHashSet());
+        var producers = replay.Rebuild(unindexed.ToDictionary(one => one.BaseOffset, one => one.BaseOffset));
         set.Damage.UnreplayedOffset = replay.UnreplayedOffset;
         Array.ForEach(Array.FindAll(sound, segment => segment.IsDamaged), set.Damage.NoteFoundAtStart);
         return producers;

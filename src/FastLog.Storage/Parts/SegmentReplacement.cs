@@ -94,6 +94,7 @@ internal sealed class SegmentReplacement(SegmentSet set)
                 return false;
             set.Compaction.HasRun |= isCompacted;
             set.Store.List.Delete();
+            DeleteMarksOf(replaced);
             try
             {
                 SegmentSwap.Begin(set.Store, cleaned.BaseOffset);
@@ -119,6 +120,11 @@ internal sealed class SegmentReplacement(SegmentSet set)
         if (set.IsUsable)
             SegmentSwap.GiveUp(set.Store, cleaned.BaseOffset);
     }
+
+    // A repair may add aborts that no mark has counted, and a start must then replay the whole segment.
+    private void DeleteMarksOf(ImmutableArray<LogSegment> replaced) => set.Store.DeleteMarks(
+        set.Store.ListMarks().FindAll(mark => replaced.Any(segment => segment.BaseOffset == mark.SegmentOffset)),
+        set.Segments);
 
     private void FinishReplacing(ImmutableArray<LogSegment> replaced, LogSegment cleaned)
     {

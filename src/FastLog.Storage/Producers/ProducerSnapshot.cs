@@ -14,9 +14,11 @@ internal static class ProducerSnapshot
     private const int CrcEnd = 6;
     private const int EntryBytes = 46;
 
+    public static long SizeOf(int producersCount) => HeaderBytes + ((long)producersCount * EntryBytes);
+
     public static byte[] Encode(ProducerStateTable table)
     {
-        byte[] bytes = new byte[HeaderBytes + table.Count * EntryBytes];
+        byte[] bytes = new byte[SizeOf(table.Count)];
         BinaryPrimitives.WriteInt16BigEndian(bytes, Version);
         BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(CrcEnd), table.Count);
         Span<byte> entry = bytes.AsSpan(HeaderBytes);

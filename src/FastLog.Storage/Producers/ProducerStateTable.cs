@@ -36,6 +36,9 @@ internal sealed partial class ProducerStateTable
     /// <summary>Null for a producer that is not known.</summary>
     public ProducerState? Find(long producerId) => _producers.GetValueOrDefault(producerId);
 
+    /// <summary>Gives back the memory of the producers that were forgotten.</summary>
+    public void TrimExcess() => _producers.TrimExcess();
+
     /// <summary>Judges a data batch with a producer id before it is appended.</summary>
     public SequenceCheck Check(in RecordBatchHeader header, out ProducerBatch duplicate)
     {

@@ -1,4 +1,5 @@
 using FastLog.Records;
+using FastLog.Storage.Segments;
 
 namespace FastLog.Storage;
 
@@ -17,7 +18,7 @@ internal static class LeftoverFiles
             names = [.. store.Files.ListFiles(store.Directory)];
         foreach (string name in names)
         {
-            if (!IsUseless(name) && !IsIndexWithoutLog(name, names))
+            if (!IsUseless(name) && !IsIndexWithoutLog(name, names) && !IsMarkWithoutSnapshot(name, names))
                 continue;
             store.Files.DeleteFile(Path.Combine(store.Directory, name));
             names.Remove(name);
@@ -25,6 +26,9 @@ internal static class LeftoverFiles
         }
         return names;
     }
+
+    private static bool IsMarkWithoutSnapshot(string name, HashSet<string> names) =>
+        IndexMark.Parse(name) is { } mark && !names.Contains(SegmentNames.Of(mark.Offset, SegmentNames.Snapshot));
 
     private static bool IsUseless(string name) =>
         name.EndsWith(SegmentNames.Deleted, StringComparison.Ordinal)

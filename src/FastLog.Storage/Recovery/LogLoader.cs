@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using FastLog.Records;
 using FastLog.Storage.Recovery;
+using FastLog.Storage.Segments;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage;
@@ -17,6 +18,9 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
     private readonly List<LogSegment> _segments = [];
     private readonly TransactionIndexCheck _transactions = new(store.Logger);
     private Dictionary<long, SegmentList.Entry> _listed = [];
+
+    // Those of the segment that is being loaded.
+    private List<IndexMark> _marks = [];
     private long _scannedBytes;
     private long _cutBytes;
     private bool _isChanged;
@@ -45,11 +49,12 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
             _listed = store.List.Read(request.CleanedOffset);
         var inventory = FindSegments(names);
         var bases = inventory.Bases;
+        var marks = IndexMark.Among(names);
         request = partition.IsMetadata ? request : request.WithSegments(bases);
         for (int i = 0; i < bases.Count; i++)
         {
             long limit = i + 1 < bases.Count ? bases[i + 1] : long.MaxValue;
-            if (!LoadSegment(bases[i], limit, names))
+            if (!LoadSegment(bases[i], limit, names, marks))
             {
                 DropSegmentsBehind(bases, i);
                 break;
@@ -77,7 +82,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
     }
 
     /// <summary>False when the segment was cut: nothing behind it belongs to the log any more.</summary>
-    private bool LoadSegment(long baseOffset, long limit, HashSet<string> names)
+    private bool LoadSegment(long baseOffset, long limit, HashSet<string> names, List<IndexMark> marks)
     {
         LogSegment segment = store.Find(baseOffset);
         _segments.Add(segment);
@@ -91,7 +96,8 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
             && names.Contains(SegmentNames.Of(baseOffset, SegmentNames.TimeIndex));
         // A roll syncs the log file; the indexes' last entries are synced by the flush after it, which moves the point on.
         bool areIndexesSynced = hasIndexes && (request.IsClean || limit < request.RecoveryPoint);
-        _isChanged |= _transactions.ResetIfUnsound(segment, limit, areIndexesSynced, names, _listed);
+        _marks = marks.FindAll(mark => mark.SegmentOffset == baseOffset && mark.Offset <= limit);
+        _isChanged |= _transactions.DropUnproven(segment, limit, areIndexesSynced, names, _listed, _marks);
         if (isTrusted && ((areIndexesSynced && !isLast) || size == 0))
         {
             // Nothing of it is opened before somebody wants to read it, or write to it.
@@ -191,8 +197,9 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
     private SegmentScanResult Walk(LogSegment segment, long size, long crcFrom, bool isTrusted)
     {
         var file = new SalvagedFile(segment.Log.File, size);
+        var epochs = isTrusted ? null : _epochs;
         var found = SegmentScan.Run(
-            segment, size, config.IndexIntervalBytes, crcFrom, isTrusted ? null : _epochs, request.PromisedEnd, file);
+            segment, size, config.IndexIntervalBytes, crcFrom, epochs, request.PromisedEnd, file, _marks);
         _scannedBytes += found.ScannedBytes;
         return found.Problem is not null && file.HasFailedBetween(found.SizeInBytes, size)
             ? found with { Problem = "the device cannot read the file" }
@@ -360,10 +367,20 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
         ImmutableArray<LogSegment> segments = [.. _segments];
         // The replay removes snapshots beyond the end, and they must stay away when the log gets there again.
         _isChanged |= names.Any(name => SegmentNames.TryParse(name, SegmentNames.Snapshot, out long offset) && offset > end);
-        var replay = new ProducerReplay(store, names, segments, start, MayHaveGaps, MakeReady);
+        DeleteMarksBefore(segments, names);
+        _transactions.FitTo(segments[^1]);
+        var replay = new ProducerReplay(store, names, segments, start, MayHaveGaps, MakeReady)
+        {
+            FollowsCleanStop = request.IsClean,
+        };
         var producers = replay.Rebuild(_transactions.Unindexed);
         _scannedBytes += replay.WalkedBytes;
         _transactions.Flush(_segments);
+        if (producers.Undecided.KnownFrom == end && names.Contains(IndexMark.AtEndOf(segments[^1]).Name))
+        {
+            segments[^1].MarkedBytes = segments[^1].SizeInBytes;
+        }
+
         if (_isChanged)
             store.SyncDirectory();
         foreach (LogSegment segment in segments)
@@ -388,6 +405,16 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
             ScannedBytes = _scannedBytes,
             CutBytes = _cutBytes,
         };
+    }
+
+    // A replay from a snapshot in a segment that is gone would miss batches.
+    private void DeleteMarksBefore(ImmutableArray<LogSegment> segments, HashSet<string> names)
+    {
+        if (IndexMark.Among(names).FindAll(mark => mark.Offset <= segments[0].BaseOffset) is { Count: > 0 } marks)
+        {
+            store.DeleteMarks(marks, segments);
+            names.IntersectWith(store.Files.ListFiles(store.Directory));
+        }
     }
 
     private void MakeReady(LogSegment segment) =>

@@ -9,6 +9,9 @@ namespace FastLog.Storage;
 /// </summary>
 internal sealed class ProducerHeaderCheck(IReadableFile file)
 {
+    // A segment may have more producers than the broker ever held at once. Ending runs early only costs some checks.
+    private const int RunsMax = 16 * 1024;
+
     // By producer id: the last batch of its run, and its position unless it was checked.
     private readonly Dictionary<long, (RecordBatchHeader Header, long? Position)> _runs = [];
     private bool _isDamaged;
@@ -28,6 +31,11 @@ internal sealed class ProducerHeaderCheck(IReadableFile file)
         }
 
         Check(last.Header, last.Position);
+        if (_runs.Count >= RunsMax)
+        {
+            Finish();
+        }
+
         Check(header, position);
         _runs[header.ProducerId] = (header, null);
     }
@@ -41,6 +49,7 @@ internal sealed class ProducerHeaderCheck(IReadableFile file)
             Check(header, position);
         }
 
+        _runs.Clear();
         return !_isDamaged;
     }
 

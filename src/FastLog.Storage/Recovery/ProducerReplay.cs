@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using FastLog.Storage.Producers;
+using FastLog.Storage.Segments;
 
 namespace FastLog.Storage;
 
@@ -28,8 +30,16 @@ internal sealed class ProducerReplay(
             .Order(),
     ];
 
+    private readonly List<IndexMark> _marks = IndexMark.Among(names);
+    private readonly ReplayExpiry _expiry = new(store.Resources.NowMs, store.Resources.ProducerIdExpirationMs);
     private readonly HashSet<LogSegment> _surveyed = [];
     private ProducerStateTable _table = new();
+
+    /// <summary>From which offset on a walk fills a segment's transaction index; null for not at all.</summary>
+    private delegate long? IndexFrom(LogSegment segment, long walkStart);
+
+    /// <summary>Whether the log was closed cleanly, so that no batch was on its way.</summary>
+    public bool FollowsCleanStop { get; init; }
 
     /// <summary>Bytes walked over.</summary>
     public long WalkedBytes { get; private set; }
@@ -41,39 +51,44 @@ internal sealed class ProducerReplay(
     public long? UnindexedOffset { get; private set; }
 
     /// <summary>The producers at the log's end. Snapshots beyond it or broken are removed.</summary>
-    /// <param name="unindexed">Base offsets of the segments whose transaction index is to be filled.</param>
-    public ProducerStateTable Rebuild(IReadOnlySet<long> unindexed)
+    /// <param name="unindexed">By base offset: from where on a segment's transaction index is to be filled.</param>
+    public ProducerStateTable Rebuild(IReadOnlyDictionary<long, long> unindexed)
     {
         var end = segments[^1].NextOffset;
         DropSnapshotsBeyond(end);
 
         // A crash may have come between a repair and its replay, so no index behind the newest snapshot is believed.
-        var from = Walk(end, end, (segment, start) => segment.BaseOffset >= start
-            && (unindexed.Contains(segment.BaseOffset) || (UnreplayedOffset is null && IsExactFrom(start))));
+        var from = Walk(end, end, (segment, start) => (Lacking(segment) ?? Doubted(segment, start)) is { } offset
+            && offset >= start ? offset : null);
         var (table, unreplayed) = (_table, UnreplayedOffset);
         table.Undecided.KnownFrom = from;
 
         // What the newest snapshot knows may be more than the batches before it still tell: two walks, not one.
-        var older = segments.RemoveAll(one => one.BaseOffset >= from || !unindexed.Contains(one.BaseOffset));
+        var older = segments.RemoveAll(one => !(Lacking(one) < Math.Min(from, one.NextOffset)));
         if (older.Length > 0)
         {
-            Walk(older[0].BaseOffset, older[^1].NextOffset, (segment, _) => unindexed.Contains(segment.BaseOffset)
-                && segment.BaseOffset < from);
+            var first = unindexed[older[0].BaseOffset];
+            Walk(first, older[^1].NextOffset, (segment, _) => Lacking(segment) < from ? Lacking(segment) : null);
         }
 
         UnreplayedOffset = UnindexedOffset ?? unreplayed;
         DropSnapshotsBeyond(UnreplayedOffset ?? end);
         return table;
+
+        long? Lacking(LogSegment segment) => unindexed.TryGetValue(segment.BaseOffset, out var offset) ? offset : null;
+
+        long? Doubted(LogSegment segment, long start) =>
+            UnreplayedOffset is null && IsExactFrom(start) ? segment.BaseOffset : null;
     }
 
     /// <summary>Fills the transaction index of one segment.</summary>
     public void Reindex(LogSegment segment) =>
-        Walk(segment.BaseOffset, segment.NextOffset, (walked, _) => walked == segment);
+        Walk(segment.BaseOffset, segment.NextOffset, (walked, _) => walked == segment ? segment.BaseOffset : null);
 
     /// <summary>The producers as they were at an offset.</summary>
     public ProducerStateTable TableAt(long offset)
     {
-        Walk(offset, offset, (_, _) => false);
+        Walk(offset, offset, (_, _) => null);
         return _table;
     }
 
@@ -87,8 +102,12 @@ internal sealed class ProducerReplay(
     /// <summary>Makes every start replay the batches from an offset on.</summary>
     public void DropSnapshotsBeyond(long offset)
     {
-        if (_snapshots.FindAll(snapshot => snapshot > offset) is { Count: > 0 } dropped)
+        var dropped = _snapshots.FindAll(snapshot => snapshot > offset);
+        var marks = _marks.FindAll(mark => mark.Offset > offset);
+        if (dropped.Count + marks.Count > 0)
         {
+            marks.ForEach(mark => store.FileOf(mark).DeleteUnsynced());
+            _marks.RemoveAll(marks.Contains);
             dropped.ForEach(DropSnapshot);
             store.SyncDirectory();
         }
@@ -97,7 +116,7 @@ internal sealed class ProducerReplay(
     private bool IsExactFrom(long offset) => !mayHaveGaps && (offset == 0 || _snapshots.Contains(offset));
 
     /// <returns>Where the walk began: at the newest snapshot up to <paramref name="offset"/>.</returns>
-    private long Walk(long offset, long endOffset, Func<LogSegment, long, bool> isToIndex)
+    private long Walk(long offset, long endOffset, IndexFrom indexFrom)
     {
         while (true)
         {
@@ -106,8 +125,9 @@ internal sealed class ProducerReplay(
             ReplayDeleted(snapshot, Math.Min(from, endOffset));
             if (segments
                 .Where(segment => segment.NextOffset > from && segment.BaseOffset < endOffset)
-                .All(segment => TryReplay(segment, from, endOffset, isToIndex)))
+                .All(segment => TryReplay(segment, from, endOffset, indexFrom)))
             {
+                _expiry.Expire(_table);
                 return from;
             }
         }
@@ -138,6 +158,7 @@ internal sealed class ProducerReplay(
                     && crc.IsValid(header, scanner.Position))
                 {
                     _table.Append(header, header.IsControl ? EndMarker.Read(file, header, scanner.Position) : default);
+                    _expiry.ExpireIfGrown(_table);
                 }
             }
         }
@@ -151,7 +172,7 @@ internal sealed class ProducerReplay(
             if (TryLoad(offset))
             {
                 // A log that nobody writes to would keep its idle producers for ever.
-                _table.Expire(store.Resources.NowMs, store.Resources.ProducerIdExpirationMs);
+                _expiry.Expire(_table, FollowsCleanStop ? 0 : ReplayExpiry.SparedCount);
                 return offset;
             }
 
@@ -159,6 +180,7 @@ internal sealed class ProducerReplay(
         }
 
         _table.Clear();
+        _expiry.Expire(_table);
         return 0;
     }
 
@@ -194,7 +216,7 @@ internal sealed class ProducerReplay(
     }
 
     // False when the table has taken headers that turned out to be damaged.
-    private bool TryReplay(LogSegment segment, long from, long endOffset, Func<LogSegment, long, bool> isToIndex)
+    private bool TryReplay(LogSegment segment, long from, long endOffset, IndexFrom indexFrom)
     {
         using var held = segment.Log.Acquire();
         TryMakeReady(segment);
@@ -223,6 +245,8 @@ internal sealed class ProducerReplay(
                 {
                     aborted.Add(entry);
                 }
+
+                _expiry.ExpireIfGrown(_table);
             }
         }
 
@@ -237,7 +261,7 @@ internal sealed class ProducerReplay(
         UnreplayedOffset ??= holes
             .Where(hole => hole.Range.EndOffset > from && hole.Range.FirstOffset < endOffset)
             .Min(hole => (long?)Math.Max(from, hole.Range.FirstOffset));
-        if (isToIndex(segment, from))
+        if (indexFrom(segment, from) is { } firstOffset)
         {
             // An index that may lack a damaged marker must not pass for complete. That of a lost segment never does.
             var mayLackMarker = hasTransactions && holes is not ([] or [{ Position: 0, HasRemains: false }]);
@@ -246,7 +270,14 @@ internal sealed class ProducerReplay(
                 UnindexedOffset = Math.Min(lacking, UnindexedOffset ?? lacking);
             }
 
-            segment.Transactions.Replace(aborted);
+            if (firstOffset > segment.BaseOffset)
+            {
+                segment.Transactions.ReplaceFrom(firstOffset, aborted);
+            }
+            else
+            {
+                segment.Transactions.Replace(aborted);
+            }
         }
 
         return true;

@@ -1,5 +1,6 @@
 using FastLog.Records;
 using FastLog.Storage.Recovery;
+using FastLog.Storage.Segments;
 
 namespace FastLog.Storage;
 
@@ -50,6 +51,7 @@ internal static class SegmentScan
     /// <param name="epochs">Learns the epochs of those batches; null where they are known.</param>
     /// <param name="promisedEnd">A wrong CRC below it is no torn write, so the walk notes it and goes on.</param>
     /// <param name="file">Another way to the segment's bytes; null for the usual one.</param>
+    /// <param name="marks">Those of the segment; null for none.</param>
     public static SegmentScanResult Run(
         LogSegment segment,
         long end,
@@ -57,16 +59,30 @@ internal static class SegmentScan
         long crcFromOffset,
         EpochRecovery? epochs,
         long promisedEnd = 0,
-        IReadableFile? file = null)
+        IReadableFile? file = null,
+        List<IndexMark>? marks = null)
     {
         file ??= segment.Log.File;
-        SegmentScanResult found = Walk(segment, file, end, indexIntervalBytes, crcFromOffset, epochs, promisedEnd);
+        var timedOffset = FindTimedOffset(segment, marks ?? []);
+        var found = Walk(segment, file, end, indexIntervalBytes, crcFromOffset, epochs, promisedEnd, timedOffset);
         // An entry points at a batch. From where there is none the walk does not begin, and the index was not true.
         if (found.ScannedBytes > 0 || segment.Index.Count == 0)
             return found;
         segment.Index.Clear();
         segment.TimeIndex.Clear();
-        return Walk(segment, file, end, indexIntervalBytes, crcFromOffset, epochs, promisedEnd);
+        return Walk(segment, file, end, indexIntervalBytes, crcFromOffset, epochs, promisedEnd, timedOffset: -1);
+    }
+
+    // No batch below it has a larger timestamp than the time index. Where timestamps have stopped rising, the last
+    // entry lies far back, and only a mark shows that no later one is lost.
+    private static long FindTimedOffset(LogSegment segment, List<IndexMark> marks)
+    {
+        var (timestampMs, offset) = segment.TimeIndex.Last;
+        return marks
+            .Where(mark => mark.MaxTimestampMs <= timestampMs)
+            .Select(mark => mark.Offset)
+            .Append(segment.TimeIndex.Count > 0 ? offset : -1)
+            .Max();
     }
 
     private static SegmentScanResult Walk(
@@ -76,12 +92,13 @@ internal static class SegmentScan
         int indexIntervalBytes,
         long crcFromOffset,
         EpochRecovery? epochs,
-        long promisedEnd)
+        long promisedEnd,
+        long timedOffset)
     {
         (long lastIndexed, int indexPosition) =
             segment.Index.Count > 0 ? segment.Index[segment.Index.Count - 1] : (segment.BaseOffset - 1, 0);
         (segment.MaxTimestampMs, segment.MaxTimestampOffset) = segment.TimeIndex.Last;
-        int timePosition = segment.TimeIndex.Count > 0 ? segment.Index.PositionAtOrBefore(segment.MaxTimestampOffset) : 0;
+        int timePosition = timedOffset >= 0 ? segment.Index.PositionAtOrBefore(timedOffset) : 0;
         long start = Math.Max(0, Math.Min(indexPosition, timePosition));
         segment.FirstTimestampMs = ReadFirstTimestamp(file, end);
         segment.Appender.BytesSinceIndexEntry = 0;

@@ -1,16 +1,24 @@
+using FastLog.Storage.Segments;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage.Recovery;
 
-/// <summary>Finds the transaction indexes that a start cannot trust. The replay of producers fills them.</summary>
+/// <summary>
+/// Finds how far a start can trust the transaction indexes, and drops the rest. The replay of producers fills it.
+/// </summary>
 internal sealed class TransactionIndexCheck(ILogger logger)
 {
-    /// <summary>The base offsets of their segments.</summary>
-    public HashSet<long> Unindexed { get; } = [];
+    /// <summary>By the base offset of each such segment: the offset from which its index lacks the entries.</summary>
+    public Dictionary<long, long> Unindexed { get; } = [];
 
     /// <returns>Whether a file was changed.</returns>
-    public bool ResetIfUnsound(
-        LogSegment segment, long limit, bool isTrusted, HashSet<string> names, Dictionary<long, SegmentList.Entry> list)
+    public bool DropUnproven(
+        LogSegment segment,
+        long limit,
+        bool isTrusted,
+        HashSet<string> names,
+        Dictionary<long, SegmentList.Entry> list,
+        List<IndexMark> marks)
     {
         var exists = names.Contains(SegmentNames.Of(segment.BaseOffset, SegmentNames.TransactionIndex));
         using var held = segment.Log.Acquire();
@@ -27,22 +35,46 @@ internal sealed class TransactionIndexCheck(ILogger logger)
                 "Rebuilding the transaction index of {Log}: it does not match the log", segment.Log.File.Path);
         }
 
-        if (exists)
+        var proven = marks.FindLastIndex(mark => exists ? TryKeepBelow(segment, mark) : mark.AbortsChecksum == 0);
+        if (exists && proven < 0)
         {
             segment.Transactions.Reset();
         }
 
-        Unindexed.Add(segment.BaseOffset);
+        Unindexed[segment.BaseOffset] = proven < 0 ? segment.BaseOffset : marks[proven].Offset;
         return exists;
+    }
+
+    /// <summary>Drops the proven entries that lie beyond a log which has lost its end.</summary>
+    public void FitTo(LogSegment last)
+    {
+        if (Unindexed.GetValueOrDefault(last.BaseOffset) > last.NextOffset)
+        {
+            using var held = last.Log.Acquire();
+            last.Transactions.TruncateTo(last.NextOffset);
+            Unindexed[last.BaseOffset] = last.NextOffset;
+        }
     }
 
     /// <summary>Syncs those that were filled again.</summary>
     public void Flush(IEnumerable<LogSegment> segments)
     {
-        foreach (var segment in segments.Where(one => Unindexed.Contains(one.BaseOffset)))
+        foreach (var segment in segments.Where(one => Unindexed.ContainsKey(one.BaseOffset)))
         {
             using var held = segment.Log.Acquire();
             segment.Transactions.Flush();
+        }
+    }
+
+    private static bool TryKeepBelow(LogSegment segment, IndexMark mark)
+    {
+        try
+        {
+            return segment.Transactions.TryKeepBelow(segment.BaseOffset, mark.Offset, mark.AbortsChecksum);
+        }
+        catch (DiskException failure) when (failure.IsRefused || failure.IsUnreadable)
+        {
+            return false;
         }
     }
 

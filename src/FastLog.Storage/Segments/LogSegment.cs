@@ -71,6 +71,9 @@ internal sealed class LogSegment
     /// <summary>Bytes from here on were written or checked since <see cref="CreatedMs"/>.</summary>
     public int SoundFrom { get; set; }
 
+    /// <summary>The bytes that lie below its last <see cref="Segments.IndexMark"/>; 0 if unknown.</summary>
+    public int MarkedBytes { get; set; }
+
     /// <summary>The next offset and the size in bytes, of one moment.</summary>
     public (long NextOffset, int SizeInBytes) Tail => Appender.Tail;
 

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using FastLog.Platform;
+using FastLog.Storage.Segments;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage;
@@ -116,6 +118,26 @@ internal sealed class SegmentStore(DirectoryResources resources, string director
 
     /// <summary>The snapshot of the producers below an offset.</summary>
     public SideFile Snapshot(long offset) => new(Files, PathOf(offset, SegmentNames.Snapshot));
+
+    public SideFile FileOf(IndexMark mark) => new(Files, Path.Combine(_directory, mark.Name));
+
+    /// <summary>The marks in the folder, oldest first.</summary>
+    public List<IndexMark> ListMarks() => IndexMark.Among(Files.ListFiles(_directory));
+
+    /// <summary>Deletes marks, and those of their snapshots at which none of the log's segments begins.</summary>
+    public void DeleteMarks(List<IndexMark> marks, ImmutableArray<LogSegment> segments)
+    {
+        foreach (var mark in marks)
+        {
+            // Only the mark leads to the snapshot, so it goes last.
+            if (segments.Floor(mark.Offset).BaseOffset != mark.Offset)
+            {
+                Snapshot(mark.Offset).DeleteUnsynced();
+            }
+
+            FileOf(mark).DeleteUnsynced();
+        }
+    }
 
     /// <summary>The caller is about to take a lock whose holder may wait for the disk.</summary>
     public void BeforeLock() => DiskAccess.BeforeWait(resources.Disk, "a lock", _directory);

@@ -126,16 +126,8 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
             }
             for (; _waiting is [.., var last] && last.LastOffset >= offset; _waiting.RemoveAt(_waiting.Count - 1))
                 _checksum -= ChecksumOf(last);
-            if (kept == count)
-                return;
-            if (kept == 0)
-            {
-                DropFile();
-                return;
-            }
-            _file!.Truncate((long)kept * AbortedTransactionEntry.SizeBytes);
-            _stored = kept;
-            _isDirty = true;
+            if (kept < count)
+                KeepStored(kept);
         }
     }
 
@@ -171,6 +163,17 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
         }
     }
 
+    /// <summary>The same for the entries from an offset on.</summary>
+    public void ReplaceFrom(long offset, List<AbortedTransactionEntry> entries)
+    {
+        lock (_lock)
+        {
+            TruncateTo(offset);
+            entries.FindAll(entry => entry.LastOffset >= offset).ForEach(entry => Add(entry));
+            Flush();
+        }
+    }
+
     /// <summary>Makes the file, empty, although there is no entry.</summary>
     public void MakeFile()
     {
@@ -187,22 +190,31 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
     {
         lock (_lock)
         {
-            int count = CountStored();
-            if (_file is not null && _file.Length != (long)count * AbortedTransactionEntry.SizeBytes)
-                return false;
-            long before = baseOffset - 1;
-            _checksum = 0;
-            Span<byte> bytes = stackalloc byte[AbortedTransactionEntry.SizeBytes];
-            for (int i = 0; i < count; i++)
+            (var count, _checksum) = SumSound(baseOffset, limit);
+            return _file is null || _file.Length == (long)count * AbortedTransactionEntry.SizeBytes;
+        }
+    }
+
+    /// <summary>
+    /// For a start: keeps only the entries below an offset, if they have this checksum. A crash may have left anything
+    /// after them.
+    /// </summary>
+    public bool TryKeepBelow(long baseOffset, long offset, long checksum)
+    {
+        lock (_lock)
+        {
+            var (count, found) = SumSound(baseOffset, offset);
+            if (found != checksum)
             {
-                ReadExactly(i, bytes);
-                if (!AbortedTransactionEntry.TryRead(bytes, out AbortedTransactionEntry entry)
-                    || entry.LastOffset <= before
-                    || entry.LastOffset >= limit)
-                    return false;
-                before = entry.LastOffset;
-                _checksum += ChecksumOf(entry);
+                return false;
             }
+
+            _checksum = checksum;
+            if (_file is not null)
+            {
+                KeepStored(count);
+            }
+
             return true;
         }
     }
@@ -312,6 +324,43 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
         if (_file is not null)
             owner.NoteOpened();
         return _file is not null;
+    }
+
+    // The first entries, as far as a broker can have written them for a segment of these offsets.
+    private (int Count, long Checksum) SumSound(long baseOffset, long limit)
+    {
+        var (count, checksum, before) = (0, 0L, baseOffset - 1);
+        Span<byte> bytes = stackalloc byte[EntriesPerRead * AbortedTransactionEntry.SizeBytes];
+        for (var stored = CountStored(); count < stored;)
+        {
+            var read = bytes[..(Math.Min(EntriesPerRead, stored - count) * AbortedTransactionEntry.SizeBytes)];
+            ReadExactly(count, read);
+            for (; !read.IsEmpty; read = read[AbortedTransactionEntry.SizeBytes..], count++)
+            {
+                if (!AbortedTransactionEntry.TryRead(read, out var entry)
+                    || entry.LastOffset <= before
+                    || entry.LastOffset >= limit)
+                {
+                    return (count, checksum);
+                }
+
+                (before, checksum) = (entry.LastOffset, unchecked(checksum + ChecksumOf(entry)));
+            }
+        }
+
+        return (count, checksum);
+    }
+
+    private void KeepStored(int count)
+    {
+        if (count == 0)
+        {
+            DropFile();
+            return;
+        }
+
+        _file!.Truncate((long)count * AbortedTransactionEntry.SizeBytes);
+        (_stored, _isDirty) = (count, true);
     }
 
     private void DropFile()

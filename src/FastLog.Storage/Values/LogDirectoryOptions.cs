@@ -1,4 +1,5 @@
 using FastLog.Platform.Sharing;
+using FastLog.Storage.Values;
 
 namespace FastLog.Storage;
 
@@ -64,6 +65,9 @@ public sealed record LogDirectoryOptions
 
     /// <summary>How much of a log without syncs goes to the disk at a time. No folio of the page cache is larger.</summary>
     internal int WritebackStepBytes { get; init; } = 2 * 1024 * 1024;
+
+    /// <summary>When checkpoints take producer snapshots.</summary>
+    internal SnapshotRule SnapshotRule { get; init; } = SnapshotRule.Default;
 
     /// <summary>The sizes and the time by which commits are planned.</summary>
     internal PlannerScale PlannerScale { get; init; } = PlannerScale.Real;

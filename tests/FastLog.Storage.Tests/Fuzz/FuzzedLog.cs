@@ -171,7 +171,11 @@ internal sealed partial class FuzzedLog(Random random, LogStand stand, int numbe
             $"log {number}: taken for damaged at {Log.Damage.Offset}, in doubt at {Log.Damage.DoubtedOffset}");
         List<byte[]> batches = LogStand.ReadAll(Log);
         if (Model.HasExactly(batches))
+        {
+            VerifyTransactions();
             return;
+        }
+
         List<string> found = Describe(batches);
         List<string> expected = Describe(Model.Batches.Select(batch => batch.Bytes));
         string ends = $"log {number}: {Log.LogStartOffset} to {Log.LogEndOffset}, "

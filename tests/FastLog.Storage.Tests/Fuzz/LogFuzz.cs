@@ -25,7 +25,7 @@ internal sealed class LogFuzz
     private readonly bool _isPlanned;
     private readonly FailingCalls _failing;
 
-    public LogFuzz(int seed, long flushMessages, bool isPlanned = false)
+    public LogFuzz(int seed, long flushMessages, bool isPlanned = false, bool takesSnapshots = false)
     {
         _random = new Random(seed);
         _isPlanned = isPlanned;
@@ -59,6 +59,7 @@ internal sealed class LogFuzz
             // Direct writes at any rate, or only while the planner saves bytes.
             DirectBytesPerSecondMin = seed % 5 < 2 ? int.MaxValue : 0,
             WritebackStepBytes = 512,
+            SnapshotRule = takesSnapshots ? SnapshotSteps.RuleOf(seed) : LogStand.Options.SnapshotRule,
             PlannerScale = isPlanned
                 ? new(BlockBytes: 4 << (seed % 4), WindowMs: 400)
                 : LogStand.Options.PlannerScale,
@@ -74,7 +75,11 @@ internal sealed class LogFuzz
         for (int i = 0; i < _logs.Length; i++)
             _logs[i] = new FuzzedLog(_random, _stand, i, _failing);
         _journalDamage = new JournalDamage(new Random(seed), _stand, _logs);
+        Snapshots = takesSnapshots ? new SnapshotSteps(_random, _stand, _logs) : null;
     }
+
+    /// <summary>Null in a history without such steps.</summary>
+    public SnapshotSteps? Snapshots { get; }
 
     public Dictionary<string, int> Counts { get; } = [];
 
@@ -101,6 +106,8 @@ internal sealed class LogFuzz
             {
                 if (!stopsInside && _random.Next(_stepsPerCrash) == 0)
                     await Stop();
+                else if (Snapshots is not null && _random.Next(3) == 0)
+                    Do("transact or snapshot", Snapshots.Step);
                 else
                     Step(_random.Next(100));
                 Disk.StepsToCrash = -1;
@@ -376,8 +383,10 @@ internal sealed class LogFuzz
         crash();
         Disk.Fault = null;
         Disk.CapacityBytes = long.MaxValue;
+        Snapshots?.Damage();
         while (!TryStart())
             Count("crash in recovery");
+        Snapshots?.NoteStart();
         VerifyRecovered();
     }
 

@@ -61,6 +61,23 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
         Assert.Contains("undone after a failed call", seen);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(long.MaxValue)]
+    public async Task So_do_those_with_transactions_and_snapshots_within_segments(long flushMessages)
+    {
+        var operations = Setting("FASTLOG_FUZZ_OPERATIONS", 240_000) / Histories / 4;
+        var markedStartsCount = 0;
+        for (var seed = TestSeed.Value; seed < TestSeed.Value + SeedsCount; seed++)
+        {
+            var fuzz = await Run(seed, operations, flushMessages, takesSnapshots: true);
+            markedStartsCount += fuzz.Snapshots!.MarkedStartsCount;
+        }
+
+        output.WriteLine($"{markedStartsCount} starts of logs with a snapshot in the open segment");
+        Assert.NotEqual(0, markedStartsCount);
+    }
+
     [Fact]
     public Task A_crash_inside_a_write_that_a_full_disk_refuses_leaves_no_batch() => Run(36454908, 10_000);
 
@@ -68,9 +85,14 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
     public Task A_torn_base_offset_behind_a_gap_is_cut_off_and_puts_nothing_in_doubt() => Run(8, 10_000);
 
     private async Task<LogFuzz> Run(
-        int seed, int operations, long flushMessages = 1, bool isPlanned = false, bool failsCalls = false)
+        int seed,
+        int operations,
+        long flushMessages = 1,
+        bool isPlanned = false,
+        bool failsCalls = false,
+        bool takesSnapshots = false)
     {
-        LogFuzz fuzz = new(seed, flushMessages, isPlanned);
+        LogFuzz fuzz = new(seed, flushMessages, isPlanned, takesSnapshots);
         try
         {
             await (failsCalls ? fuzz.RunWithFailingCalls(operations) : fuzz.Run(operations));

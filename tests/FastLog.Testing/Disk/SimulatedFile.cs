@@ -30,7 +30,9 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
     public int Read(long position, Span<byte> buffer)
     {
         files.OnCall?.Invoke("pread", path);
-        return Copy(position, buffer);
+        var read = Copy(position, buffer);
+        files.OnRead?.Invoke(path, position, read);
+        return read;
     }
 
     bool IFile.TryReadCached(long position, Span<byte> buffer, out int read)

@@ -65,6 +65,9 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
     /// <summary>Told the position and length of what goes to the device without a sync.</summary>
     public Action<long, long>? OnWriteBack { get; set; }
 
+    /// <summary>Told the file's name, the position and the length of each read that may wait.</summary>
+    public Action<string, long, int>? OnRead { get; set; }
+
     /// <summary>Told the file's name and the bytes of each write that went through.</summary>
     public Action<string, byte[]>? OnWritten { get; set; }
 
