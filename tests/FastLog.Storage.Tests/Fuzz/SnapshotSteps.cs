@@ -30,13 +30,15 @@ internal sealed class SnapshotSteps(Random random, LogStand stand, FuzzedLog[] l
     public void Damage()
     {
         var (disk, log) = (stand.Simulation!, logs[random.Next(logs.Length)].Log);
-        var bases = SegmentInventory.BasesOf(disk.ListFiles(log.DirectoryPath));
+        // A crash may take the folder of a log that has had no commit.
+        var found = disk.DirectoryExists(log.DirectoryPath) ? disk.ListFiles(log.DirectoryPath) : [];
+        var bases = SegmentInventory.BasesOf(found);
         if (bases.Count == 0 || random.Next(4) > 0)
         {
             return;
         }
 
-        var marks = IndexMark.Among(disk.ListFiles(log.DirectoryPath)).FindAll(mark => mark.Offset > bases[^1]);
+        var marks = IndexMark.Among(found).FindAll(mark => mark.Offset > bases[^1]);
         string[] names =
         [
             SegmentNames.Of(bases[^1], SegmentNames.TransactionIndex),
