@@ -229,9 +229,12 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
         var startOffset = set.Segments[removedCount].BaseOffset;
         if (ReadProducerSnapshot(startOffset) is null)
         {
+            var open = FindOpenAt(startOffset);
             using (set.PauseAppends())
             {
-                WriteProducerSnapshot(set.Store, startOffset, producers: TableBefore(startOffset));
+                var table = TableBefore(startOffset);
+                open.FindAll(one => !(table.Find(one.ProducerId)?.TransactionFirstOffset >= 0)).ForEach(table.Restore);
+                WriteProducerSnapshot(set.Store, startOffset, producers: table);
             }
         }
 
@@ -247,6 +250,21 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
         }
 
         set.Store.SyncDirectory();
+    }
+
+    // The table has forgotten the transactions that ended since. But a crash may keep the older segments, and a
+    // truncation may then open such a transaction again.
+    private List<ProducerState> FindOpenAt(long offset)
+    {
+        try
+        {
+            return [.. NewReplay(set.Segments).TableAt(offset).Producers.Where(one => one.TransactionFirstOffset >= 0)];
+        }
+        catch (DiskException failure) when (failure.IsUnreadable || failure.IsRefused)
+        {
+            // A segment that cannot be read must not stop its own deletion.
+            return [];
+        }
     }
 
     // A roll does not sync it, so a power cut may have torn it or taken it away.

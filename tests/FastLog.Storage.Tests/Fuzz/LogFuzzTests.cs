@@ -84,6 +84,10 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
     [Fact]
     public Task A_torn_base_offset_behind_a_gap_is_cut_off_and_puts_nothing_in_doubt() => Run(8, 10_000);
 
+    [Fact]
+    public Task A_snapshot_that_is_made_again_for_a_deletion_has_the_transactions_that_were_open_there() =>
+        Run(1022, 2_100, flushMessages: long.MaxValue, takesSnapshots: true);
+
     private async Task<LogFuzz> Run(
         int seed,
         int operations,
