@@ -86,7 +86,7 @@ internal readonly struct LogSnapshots(SegmentSet set, LogCommits commits, LogPro
                 file.FlushData();
             }
 
-            Add(IndexMark.AtEndOf(active));
+            Add(active.MarkAtEnd);
         }
         catch (DiskException failure) when (failure.IsOutOfSpace || failure.IsRefused)
         {
@@ -109,7 +109,7 @@ internal readonly struct LogSnapshots(SegmentSet set, LogCommits commits, LogPro
 
             var active = set.Segments[^1];
             var bytes = ProducerSnapshot.Encode(producers.Table);
-            draft = new Draft(active, active.SizeInBytes, set.CutsCount, IndexMark.AtEndOf(active), bytes);
+            draft = new Draft(active, active.SizeInBytes, set.CutsCount, active.MarkAtEnd, bytes);
         }
 
         using var held = draft.Segment.Log.Acquire();

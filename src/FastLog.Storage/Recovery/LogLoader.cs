@@ -376,7 +376,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
         var producers = replay.Rebuild(_transactions.Unindexed);
         _scannedBytes += replay.WalkedBytes;
         _transactions.Flush(_segments);
-        if (producers.Undecided.KnownFrom == end && names.Contains(IndexMark.AtEndOf(segments[^1]).Name))
+        if (producers.Undecided.KnownFrom == end && names.Contains(segments[^1].MarkAtEnd.Name))
         {
             segments[^1].MarkedBytes = segments[^1].SizeInBytes;
         }

@@ -22,10 +22,6 @@ internal readonly record struct IndexMark(long Offset, long SegmentOffset, long 
         SegmentNames.Of(Offset, ".")
         + SegmentNames.Of(SegmentOffset, $".{AbortsChecksum:x}.{MaxTimestampMs:x}{Suffix}");
 
-    /// <summary>The mark of a segment as it is now. The caller keeps appends out.</summary>
-    public static IndexMark AtEndOf(LogSegment segment) =>
-        new(segment.NextOffset, segment.BaseOffset, segment.Transactions.Checksum, segment.MaxTimestampMs);
-
     /// <summary>The marks among the names of a log's files, oldest first.</summary>
     public static List<IndexMark> Among(IEnumerable<string> names) =>
         [.. names.Select(Parse).OfType<IndexMark>().OrderBy(mark => mark.Offset)];

@@ -74,6 +74,9 @@ internal sealed class LogSegment
     /// <summary>The bytes that lie below its last <see cref="Segments.IndexMark"/>; 0 if unknown.</summary>
     public int MarkedBytes { get; set; }
 
+    /// <summary>The mark for the segment as it is now. The caller keeps appends out.</summary>
+    public Segments.IndexMark MarkAtEnd => new(NextOffset, BaseOffset, Transactions.Checksum, MaxTimestampMs);
+
     /// <summary>The next offset and the size in bytes, of one moment.</summary>
     public (long NextOffset, int SizeInBytes) Tail => Appender.Tail;
 

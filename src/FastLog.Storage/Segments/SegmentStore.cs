@@ -130,7 +130,7 @@ internal sealed class SegmentStore(DirectoryResources resources, string director
         foreach (var mark in marks)
         {
             // Only the mark leads to the snapshot, so it goes last.
-            if (segments.Floor(mark.Offset).BaseOffset != mark.Offset)
+            if (!segments.Any(segment => segment.BaseOffset == mark.Offset))
             {
                 Snapshot(mark.Offset).DeleteUnsynced();
             }
