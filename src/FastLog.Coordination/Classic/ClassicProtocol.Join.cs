@@ -48,7 +48,7 @@ public sealed partial class ClassicProtocol
         {
             join.Refuse(ErrorCode.UnknownMemberId, request.MemberId);
         }
-        else if (request.ProtocolType.Length == 0 || join.Protocols.Count == 0)
+        else if (request.ProtocolType.Length == 0 || join.Protocols.Length == 0)
         {
             join.Refuse(ErrorCode.InconsistentGroupProtocol, "");
         }
@@ -267,7 +267,7 @@ public sealed partial class ClassicProtocol
 
         public Action<JoinGroupResponse> Reply { get; } = reply;
 
-        public IReadOnlyList<ClassicMemberProtocol> Protocols { get; } = ClassicMemberProtocol.Distinct(
+        public ClassicMemberProtocol[] Protocols { get; } = ClassicMemberProtocol.Distinct(
             request.Protocols.Select(static protocol => new ClassicMemberProtocol(protocol.Name, protocol.Metadata)));
 
         public void Refuse(ErrorCode error, string memberId) =>

@@ -148,7 +148,13 @@ internal sealed class LogFuzz
         bool isRare = _random.Next(StepsPerFailingCall) == 0;
         if (isRare || _random.Next(4) == 0)
             _failing.Arm(callsMax: 6);
-        bool hasFailed = !TryWhileFailing(() => Step(isRare ? _random.Next(83, 97) : _random.Next(97)));
+        bool hasFailed = !TryWhileFailing(() =>
+        {
+            if (Snapshots is not null && _random.Next(3) == 0)
+                Do("transact or snapshot", Snapshots.Step);
+            else
+                Step(isRare ? _random.Next(83, 97) : _random.Next(97));
+        });
         if (_stand.Directory.IsOffline)
         {
             Count("stopped by a failed call");

@@ -79,6 +79,17 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task So_do_those_in_which_calls_fail_around_snapshots()
+    {
+        var operations = Setting("FASTLOG_FUZZ_OPERATIONS", 240_000) / Histories / 4;
+        for (var seed = TestSeed.Value; seed < TestSeed.Value + SeedsCount; seed++)
+        {
+            var fuzz = await Run(seed, operations, failsCalls: true, takesSnapshots: true);
+            Assert.Contains("transact or snapshot", fuzz.Counts.Keys);
+        }
+    }
+
+    [Fact]
     public Task A_crash_inside_a_write_that_a_full_disk_refuses_leaves_no_batch() => Run(36454908, 10_000);
 
     [Fact]
