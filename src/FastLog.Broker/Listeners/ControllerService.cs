@@ -21,6 +21,7 @@ internal sealed class ControllerService : NodeService
     /// <param name="loggers">The loggers of this process.</param>
     /// <param name="channels">Its certificates.</param>
     /// <param name="logins">How clients log in.</param>
+    /// <param name="warnings">Logs the limits that clients reach.</param>
     /// <param name="time">The clock.</param>
     public ControllerService(
         ClusterNode node,
