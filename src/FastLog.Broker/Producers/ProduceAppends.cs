@@ -359,7 +359,11 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
             }
 
             _room = IsOfNewProducer() ? produce._context.Room : null;
-            return _room?.AdmitsProducer(Partition.Topic, Partition.Replica.Image.Replicas) == false ? NoRoom : null;
+
+            // A transaction's marker would add the producer anyway, and consumers wait while the transaction is open.
+            var hasRoom = _sent.Header.IsTransactional
+                || (_room?.AdmitsProducer(Partition.Topic, Partition.Replica.Image.Replicas) ?? true);
+            return hasRoom ? null : NoRoom;
         }
 
         public override void OnQueued() => (Records, _isQueued) = (produce.Keep(Records), true);

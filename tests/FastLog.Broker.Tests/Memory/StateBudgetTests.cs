@@ -93,6 +93,22 @@ public sealed class StateBudgetTests
     }
 
     [Fact]
+    public async Task A_transaction_is_not_kept_open_for_lack_of_room_in_a_further_partition()
+    {
+        await using var broker = await StartAsync();
+        using var client = broker.Connect();
+        var producer = new TransactionalClient(client, "billing");
+        producer.Init();
+        Assert.Equal(ErrorCode.None, producer.Produce(client, "t", "v", version: 12));
+        Fill(number => client.Write("t", TriesMax + number)[0], ErrorCode.NotEnoughReplicas);
+
+        var response = client.Send(producer.Request("t", "v", partition: 1), 12);
+
+        Assert.Equal(ErrorCode.None, response.Responses[0].PartitionResponses[0].ErrorCode);
+        Assert.Equal(ErrorCode.None, producer.End(isCommit: true, version: 5));
+    }
+
+    [Fact]
     public async Task A_start_takes_more_than_fits_and_only_its_holder_is_refused()
     {
         using var scratch = new ScratchDirectory(isInMemory: true);
