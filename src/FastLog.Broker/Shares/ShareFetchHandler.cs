@@ -16,6 +16,7 @@ internal sealed class ShareFetchHandler(ShareService shares, LeaderHints hints, 
 {
     private const sbyte BatchOptimized = 0;
     private const sbyte RecordLimit = 1;
+    private const int RefusalWaitMsMax = 500;
 
     public override ApiKey ApiKey => ApiKey.ShareFetch;
 
@@ -33,7 +34,11 @@ internal sealed class ShareFetchHandler(ShareService shares, LeaderHints hints, 
 
         var (session, error) =
             shares.Sessions.Enter(context, request.GroupId, request.MemberId, request.ShareSessionEpoch);
-        if (session is null)
+        if (error == ErrorCode.ShareSessionLimitReached)
+        {
+            _ = RefuseLaterAsync(context, request, error.Message());
+        }
+        else if (session is null)
         {
             context.Respond(Refuse(error, error.Message()));
         }
@@ -46,9 +51,8 @@ internal sealed class ShareFetchHandler(ShareService shares, LeaderHints hints, 
         else if (!TryAdmit(context, session, partitions.Length))
         {
             shares.Sessions.Close(session, isOrderly: true);
-            context.Respond(Refuse(
-                ErrorCode.ShareSessionLimitReached,
-                "The broker has no memory left for more share sessions of this group or client."));
+            _ = RefuseLaterAsync(
+                context, request, "The broker has no memory left for more share sessions of this group or client.");
         }
         else
         {
@@ -86,6 +90,14 @@ internal sealed class ShareFetchHandler(ShareService shares, LeaderHints hints, 
         request.ForgottenTopicsData.SelectMany(
             topic => topic.Partitions,
             (topic, index) => new SharePartitionKey(session.GroupId, topic.TopicId, index)));
+
+    // Java's consumer asks for a session again without a pause, so an answer at once would have both sides spin.
+    private async Task RefuseLaterAsync(RequestContext context, ShareFetchRequest request, string? message)
+    {
+        context.Response.MarkWaiting();
+        await shares.Context.PauseAsync(Math.Clamp(request.MaxWaitMs, 0, RefusalWaitMsMax)).ConfigureAwait(false);
+        context.RespondOrClose(Refuse(ErrorCode.ShareSessionLimitReached, message));
+    }
 
     private async Task AnswerAsync(
         RequestContext context, ShareFetchRequest request, ShareSession session, SessionSharePartition[] partitions)

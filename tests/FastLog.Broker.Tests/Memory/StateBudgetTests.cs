@@ -289,6 +289,32 @@ public sealed class StateBudgetTests
         Assert.Equal(ErrorCode.None, client.OpenShareSession("others", "m", topicId, PartitionsCount));
     }
 
+    [Fact]
+    public async Task A_refused_share_fetch_waits_because_its_client_comes_again_at_once()
+    {
+        var clock = new ManualClock { NowMs = TestBatch.NowMs };
+        await using var broker = await TestBroker.StartAsync(new PosixFileSystem(), _ => Properties, clock, HeapBytes);
+        using var client = broker.Connect();
+        var request = StateRequests.ShareFetch("workers", "m", Guid.NewGuid(), partitionsCount: 1000);
+        request.MaxWaitMs = int.MaxValue;
+
+        // An answer that does not wait has left by the time that the broker reads later requests.
+        foreach (var count in Enumerable.Range(1, 10))
+        {
+            client.SendOnly(client.Frame(request, 1));
+            Wait.Until(() => broker.Server.Budget!.Report().RefusalsCounts[(int)StateKind.ShareSessions] == count);
+        }
+
+        Assert.False(client.HasResponse);
+        Wait.Until(() =>
+        {
+            clock.Advance(100);
+            return client.HasResponse;
+        });
+        Assert.Equal(
+            ErrorCode.ShareSessionLimitReached, client.Receive<ShareFetchResponse>(ApiKey.ShareFetch, 1).ErrorCode);
+    }
+
     private static async Task<TestBroker> StartAsync()
     {
         var broker = await TestBroker.StartAsync(new PosixFileSystem(), _ => Properties, heapBytes: HeapBytes);

@@ -98,7 +98,10 @@ internal static class StateRequests
     }
 
     public static ErrorCode OpenShareSession(
-        this TestClient client, string groupId, string memberId, Guid topicId, int partitionsCount)
+        this TestClient client, string groupId, string memberId, Guid topicId, int partitionsCount) =>
+        client.Send(ShareFetch(groupId, memberId, topicId, partitionsCount), 1).ErrorCode;
+
+    public static ShareFetchRequest ShareFetch(string groupId, string memberId, Guid topicId, int partitionsCount)
     {
         var request = new ShareFetchRequest { GroupId = groupId, MemberId = memberId, MaxRecords = 1, MaxBytes = 1000 };
         var topic = request.Topics.Add();
@@ -108,6 +111,6 @@ internal static class StateRequests
             topic.Partitions.Add().PartitionIndex = i;
         }
 
-        return client.Send(request, 1).ErrorCode;
+        return request;
     }
 }
