@@ -8,7 +8,8 @@ namespace FastLog.Metadata.Control;
 /// <content>AlterMirror: what operators do to a mirror as a whole.</content>
 public sealed partial class ControllerState
 {
-    private const int MirrorNotesMax = 300_000;
+    // A controller of 0.7.0 refuses every change of a mirror that has more, even its deletion.
+    private const int MirrorNotesMax = 100_000;
 
     /// <summary>The mirror as a request to create or update it would leave it.</summary>
     internal static MirrorImage Updated(MirrorImage mirror, AlterMirrorRequest request) => mirror with

@@ -10,7 +10,7 @@ namespace FastLog.Operations.Mirrors;
 internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
 {
     // Half of what the controller allows: a switch must find room for its own.
-    private const int NotesMax = 150_000;
+    private const int NotesMax = 50_000;
 
     // Brokers report no lag for a copy that was complete so lately, although a group may have read on since.
     private const int UnreportedLagMsMax = 3_500;

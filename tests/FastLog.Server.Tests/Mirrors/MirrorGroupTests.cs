@@ -53,12 +53,12 @@ public sealed class MirrorGroupTests : TwoSites
     public async Task A_mirror_whose_notes_are_full_names_the_limit_and_still_copies_offsets()
     {
         await StartMirroringAsync();
-        var notes = Enumerable.Range(0, 150_000).Select(index => new MirrorNotes("x.").Set($"{index}"));
+        var notes = Enumerable.Range(0, 50_000).Select(index => new MirrorNotes("x.").Set($"{index}"));
         await MirrorNotes.WriteAsync(Here.Admin, Site.MirrorName, notes, CancellationToken.None);
 
         await Source.CommitAsync(1);
 
-        await Here.UntilNoticeAsync("limit of 150000 entries");
+        await Here.UntilNoticeAsync("limit of 50000 entries");
         await Here.UntilCommittedAsync(1);
     }
 
