@@ -63,7 +63,7 @@ public sealed partial class ConsumerProtocol
 
         draft.State.Scans.GoOn(draft.State, turn);
         var epoch = draft.State.GroupEpoch;
-        MoveEpoch(isDue, turn, draft);
+        MoveEpoch(SubscriptionResolver.WriteNewMatches(draft) || isDue, turn, draft);
         if (draft.State.GroupEpoch > epoch)
         {
             var cause = before is null ? RebalanceCause.Joined
@@ -140,6 +140,7 @@ public sealed partial class ConsumerProtocol
             return;
         }
 
+        // New matches wait for the next heartbeat. If the log refuses them as too large, members must still go.
         MoveEpoch(isDue: true, turn, draft);
         draft.Commit(turn);
     }

@@ -27,18 +27,34 @@ internal static class SubscriptionResolver
     /// <param name="turn">The turn.</param>
     public static bool Update(GroupDraft draft, Turn turn)
     {
-        var hasChanged = UpdateRegexes(draft);
-        var topics = SubscribedTopics.Of(draft.State.CollectSubscribedTopics(), turn.Topics);
-        if (!topics.Equals(draft.State.Topics))
+        foreach (var regex in draft.State.Regexes.Keys.Except(draft.State.CollectRegexes()).ToList())
         {
-            draft.Write(ConsumerRecords.Topics(draft.GroupId, topics));
-
-            // Kafka 4.1 and later store only the hash. Where that fits, the epoch was made for these very topics.
-            var stored = draft.State.TopicsHash;
-            hasChanged |= stored == MetadataHash.None || stored != HashOf(draft.State, turn);
+            draft.Write(ConsumerRecords.Regex(draft.GroupId, regex, null));
         }
 
-        return hasChanged;
+        var topics = SubscribedTopics.Of(draft.State.CollectSubscribedTopics(), turn.Topics);
+        if (topics.Equals(draft.State.Topics))
+        {
+            return false;
+        }
+
+        draft.Write(ConsumerRecords.Topics(draft.GroupId, topics));
+
+        // Kafka 4.1 and later store only the hash. Where that fits, the epoch was made for these very topics.
+        var stored = draft.State.TopicsHash;
+        return stored == MetadataHash.None || stored != HashOf(draft.State, turn);
+    }
+
+    /// <summary>Writes the new matches of the group's expressions, and returns whether there are any.</summary>
+    public static bool WriteNewMatches(GroupDraft draft)
+    {
+        var matches = FindNewMatches(draft.State).ToList();
+        foreach (var (regex, resolved) in matches)
+        {
+            draft.Write(ConsumerRecords.Regex(draft.GroupId, regex, resolved));
+        }
+
+        return matches.Count > 0;
     }
 
     /// <summary>The expressions whose scans have found other topics than the group's records name.</summary>
@@ -52,21 +68,5 @@ internal static class SubscriptionResolver
                 yield return (regex, found);
             }
         }
-    }
-
-    private static bool UpdateRegexes(GroupDraft draft)
-    {
-        var matches = FindNewMatches(draft.State).ToList();
-        foreach (var (regex, resolved) in matches)
-        {
-            draft.Write(ConsumerRecords.Regex(draft.GroupId, regex, resolved));
-        }
-
-        foreach (var regex in draft.State.Regexes.Keys.Except(draft.State.CollectRegexes()).ToList())
-        {
-            draft.Write(ConsumerRecords.Regex(draft.GroupId, regex, null));
-        }
-
-        return matches.Count > 0;
     }
 }

@@ -47,7 +47,7 @@ internal sealed partial class PatternParser(string pattern)
     }
 
     /// <summary>Atoms up to a bar, a closing parenthesis or the end. Flags set among them hold on behind it, up to the group's end.</summary>
-    private PatternNode.Sequence ParseSequence()
+    private PatternNode ParseSequence()
     {
         var parts = new List<PatternNode>();
         var isRepeated = false;
@@ -71,11 +71,18 @@ internal sealed partial class PatternParser(string pattern)
             isRepeated = false;
         }
 
-        return new PatternNode.Sequence([.. parts.Where(part => part.Size > 0)]);
+        // A node that adds no instruction would be visited at each repetition, which no limit counts.
+        parts.RemoveAll(part => part.Size == 0);
+        return parts is [var only] ? only : new PatternNode.Sequence(parts);
     }
 
-    private static PatternNode.Repeat Repeat(PatternNode part, int min, int? max)
+    private static PatternNode Repeat(PatternNode part, int min, int? max)
     {
+        if (min == 1 && max == 1)
+        {
+            return part;
+        }
+
         var repeat = new PatternNode.Repeat(part, min, max);
         return repeat.Repetitions <= RepetitionsMax ? repeat : throw new PatternSyntaxException("bad repetition operator");
     }

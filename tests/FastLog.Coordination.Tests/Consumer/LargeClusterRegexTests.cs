@@ -1,5 +1,6 @@
 using FastLog.Coordination.Consumer;
 using FastLog.Coordination.Regexes;
+using FastLog.Coordination.Tests.Groups;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using static FastLog.Coordination.Tests.Consumer.Heartbeats;
@@ -97,6 +98,37 @@ public sealed class LargeClusterRegexTests
         Assert.True(matcher.Matches(new string('a', 249)));
 
         Assert.InRange(matcher.StepsCount, 0, 2 * RegexScans.StepsPerTurnMax);
+    }
+
+    [Fact]
+    public void Parentheses_and_single_repetitions_add_nothing_that_a_repetition_would_compile_again()
+    {
+        var nested = new string('(', 200) + "a" + string.Concat(Enumerable.Repeat("){1}", 200));
+
+        Assert.IsType<PatternNode.Characters>(new PatternParser(nested).Parse());
+    }
+
+    [Fact]
+    public void Members_are_removed_although_the_log_refuses_the_new_matches_of_their_pattern()
+    {
+        using var bench = new GroupBench();
+        var epochs = new[] { "m1", "m2", "m3" }.Select(id => Ask(Regex(id, "t.*")).MemberEpoch).ToList();
+        var group = (ConsumerGroup)bench.Shard.Groups.Find("g")!;
+        bench.Topics = bench.Topics.With("too-many", 1);
+        bench.Time.Advance(RegexScans.IntervalMs);
+        bench.RefuseNext(ErrorCode.MessageTooLarge);
+        Assert.Equal(ErrorCode.UnknownServerError, Ask(Steady("m1", epochs[0])).ErrorCode);
+
+        // With the matches in its batch, the removal would be too large as well.
+        Assert.Equal(ErrorCode.None, Ask(Steady("m2", -1)).ErrorCode);
+        Assert.False(group.IsSubscribedTo("too-many"));
+
+        Assert.Equal(ErrorCode.None, Ask(Steady("m3", epochs[2])).ErrorCode);
+        Assert.True(group.IsSubscribedTo("too-many"));
+
+        ConsumerGroupHeartbeatResponse Ask(ConsumerGroupHeartbeatRequest request) =>
+            bench.Ask<ConsumerGroupHeartbeatResponse>(
+                (shard, turn, reply) => shard.ConsumerProtocol.Heartbeat(turn, Origin, request, reply));
     }
 
     private static IEnumerable<string> RandomNames(int count)
