@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using FastLog.WebConsole.Exposition;
+using Microsoft.Extensions.Logging;
 
 namespace FastLog.WebConsole.Collecting;
 
@@ -30,10 +31,10 @@ internal abstract class InstrumentState(Instrument instrument)
     public abstract void AddTo(List<MetricSeries> series);
 
     /// <summary>The state that fits the instrument.</summary>
-    public static InstrumentState For(Instrument instrument) =>
+    public static InstrumentState For(Instrument instrument, ILogger logger) =>
         KindOf(instrument) == MetricKind.Histogram ? new HistogramState(instrument)
             : instrument.IsObservable ? new ObservedState(instrument)
-            : new RecordedState(instrument);
+            : new RecordedState(instrument, logger);
 
     private static MetricKind KindOf(Instrument instrument)
     {

@@ -35,7 +35,7 @@ internal sealed class MetricsCollector : IDisposable
 
     /// <summary>Starts to listen.</summary>
     /// <param name="scope">The scope of the broker's meters.</param>
-    /// <param name="logger">Hears of instruments that fail when they are asked.</param>
+    /// <param name="logger">Hears of instruments that fail when they are asked, or have too many series.</param>
     /// <param name="isWanted">Chooses instruments; null for all.</param>
     public MetricsCollector(object scope, ILogger logger, Func<Instrument, bool>? isWanted = null)
     {
@@ -133,7 +133,7 @@ internal sealed class MetricsCollector : IDisposable
             return;
         }
 
-        InstrumentState state = InstrumentState.For(instrument);
+        InstrumentState state = InstrumentState.For(instrument, _logger);
         lock (_registry)
         {
             _states[instrument] = state;

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using FastLog.WebConsole.Exposition;
+using Microsoft.Extensions.Logging;
 
 namespace FastLog.WebConsole.Collecting;
 
@@ -7,7 +8,7 @@ namespace FastLog.WebConsole.Collecting;
 /// Counters and gauges that are told of every change, by their tags. For what happens seldom: hot paths keep plain
 /// numbers that are observed.
 /// </summary>
-internal sealed class RecordedState(Instrument instrument) : InstrumentState(instrument)
+internal sealed class RecordedState(Instrument instrument, ILogger logger) : InstrumentState(instrument)
 {
     /// <summary>More sets of tags than this are not told apart from each other any more: they are left out.</summary>
     private const int SeriesMax = 1000;
@@ -15,6 +16,8 @@ internal sealed class RecordedState(Instrument instrument) : InstrumentState(ins
     private readonly Lock _gate = new();
     private readonly SortedDictionary<LabelSet, double> _values = new(LabelSet.Order);
     private readonly bool _adds = !IsGauge(instrument);
+    private volatile bool _hasLeftOut;
+    private bool _hasWarned;
 
     public override void Record(double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
@@ -25,6 +28,10 @@ internal sealed class RecordedState(Instrument instrument) : InstrumentState(ins
             {
                 _values[labels] = _adds ? before + value : value;
             }
+            else
+            {
+                _hasLeftOut = true;
+            }
         }
     }
 
@@ -33,6 +40,15 @@ internal sealed class RecordedState(Instrument instrument) : InstrumentState(ins
         lock (_gate)
         {
             series.AddRange(_values.Select(entry => new MetricSeries(entry.Key, entry.Value)));
+        }
+
+        // Not in Record, which the runtime also calls while an exception is thrown.
+        if (_hasLeftOut && !Interlocked.Exchange(ref _hasWarned, true))
+        {
+            logger.LogWarning(
+                "The metric {Name} has reached its limit of {Count} series. Further ones are left out",
+                Name,
+                SeriesMax);
         }
     }
 

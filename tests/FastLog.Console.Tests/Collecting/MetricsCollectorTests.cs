@@ -44,6 +44,26 @@ public sealed class MetricsCollectorTests : IDisposable
     }
 
     [Fact]
+    public void A_counter_with_too_many_series_names_the_limit_once()
+    {
+        var logger = new RecordingLogger();
+        using var collector = new MetricsCollector(_scope, logger);
+        Counter<int> counter = _meter.CreateCounter<int>("n");
+        for (int i = 0; i < 1000; i++)
+        {
+            counter.Add(1, Tag($"{i}"));
+        }
+
+        collector.Collect();
+        Assert.Empty(logger.Lines);
+        counter.Add(1, Tag("one more"));
+        collector.Collect();
+
+        Assert.Equal(1000, Find(collector.Collect(), "n_total").Series.Count);
+        Assert.Contains("n_total has reached its limit of 1000 series", Assert.Single(logger.Lines));
+    }
+
+    [Fact]
     public void Counters_add_up_and_gauges_keep_the_last_value_by_their_tags()
     {
         using var collector = new MetricsCollector(_scope, new RecordingLogger());
