@@ -90,9 +90,7 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
         Capacity = new CapacityService(this);
         Quotas = new QuotasInForce(node.Metadata);
         var handlers = ApiTable.CreateHandlers(api => api.OnBrokers?.Invoke(this));
-        var quotas = new ClientQuotas(config.Quotas, time, Warnings);
-        node.Metadata.Published += _ => quotas.Follow(Quotas.Table);
-        quotas.Follow(Quotas.Table);
+        var quotas = new ClientQuotas(config.Quotas, Quotas, time, Warnings);
         if (config.HasKafkaMetricNames)
         {
             Traffic = new TopicTraffic(() => node.Image);

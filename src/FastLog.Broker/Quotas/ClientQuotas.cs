@@ -18,27 +18,25 @@ internal sealed class ClientQuotas
 
     private readonly TimeProvider _time;
     private readonly QuotaConfig _config;
+    private readonly QuotasInForce _quotas;
     private readonly QuotaShares<QuotaMeter> _produces;
     private readonly QuotaShares<QuotaMeter> _fetches;
     private readonly QuotaShares<QuotaMeter> _requests;
-    private QuotaTable? _table;
 
-    public ClientQuotas(QuotaConfig config, TimeProvider time, LimitWarnings warnings)
+    public ClientQuotas(QuotaConfig config, QuotasInForce quotas, TimeProvider time, LimitWarnings warnings)
     {
         _time = time;
         _config = config;
+        _quotas = quotas;
         _produces = Shares(warnings);
         _fetches = Shares(warnings);
         _requests = Shares(warnings);
     }
 
     /// <summary>Whether any client has a quota: all that is asked for a request while none has.</summary>
-    public bool AreSet => Volatile.Read(ref _table) is not null;
+    public bool AreSet => _quotas.Table.HasClients;
 
     private long NowMs => (long)_time.GetElapsedTime(0).TotalMilliseconds;
-
-    /// <summary>Other quotas hold from now on.</summary>
-    public void Follow(QuotaTable table) => Volatile.Write(ref _table, table.HasClients ? table : null);
 
     /// <summary>Whether a request has no quota: only nodes of the cluster send it, or whoever connects, as nodes do,
     /// begins with it. Who has not logged in yet must not use up what others have.</summary>
@@ -182,7 +180,7 @@ internal sealed class ClientQuotas
 
     private ClientMeters? MetersOf(in RequestContext context)
     {
-        if (Volatile.Read(ref _table) is not { } table)
+        if (_quotas.Table is not { HasClients: true } table)
         {
             return null;
         }

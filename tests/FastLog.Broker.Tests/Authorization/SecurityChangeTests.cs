@@ -97,6 +97,21 @@ public sealed class SecurityChangeTests
     }
 
     [Fact]
+    public void A_quota_limits_clients_before_the_image_shows_it()
+    {
+        var node = new Node();
+        var config = BrokerConfig.Parse(ServerProperties.Empty, "localhost").Config;
+        var clients = new ClientQuotas(config.Quotas, node.Quotas, TimeProvider.System);
+        List<bool> seen = [];
+        SecurityChange.Follow(node.Metadata, _ => seen.Add(clients.AreSet));
+
+        node.Set("quota", "alice", isThere: true);
+        node.Set("quota", "alice", isThere: false);
+
+        Assert.Equal([false, true, false], seen);
+    }
+
+    [Fact]
     public void A_snapshot_replaces_ACLs_and_quotas_and_a_late_follower_gets_them_all()
     {
         var (node, ahead) = (new Node(), new Node());
