@@ -99,10 +99,12 @@ internal sealed class KeptRecords
         or RemoveDelegationTokenRecord;
 
     // The same entity may be written in another order. No name means the default entity, which is none called "".
+    // A separator inside a name is doubled, so that two entities never have one key.
     private static string Describe(ClientQuotaRecord quota) => string.Join(
         '\0',
         quota.Entity
             .Select(entity => entity.EntityType + (entity.EntityName is { } name ? "=" + name : ""))
+            .Select(part => part.Replace("\0", "\0\0", StringComparison.Ordinal))
             .Order(StringComparer.Ordinal));
 
     private IEnumerable<TRecord> Under<TRecord>(string prefix) => _entries.From((prefix, null))

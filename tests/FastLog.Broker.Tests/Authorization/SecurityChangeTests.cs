@@ -112,6 +112,30 @@ public sealed class SecurityChangeTests
     }
 
     [Fact]
+    public void A_client_id_that_spells_another_entity_has_a_quota_of_its_own()
+    {
+        var node = new Node();
+        (string, string?)[] pair = [("user", "alice"), ("client-id", "app")];
+        (string, string?)[] lookalike = [("client-id", "app\0user=alice")];
+
+        Alter(pair, 1);
+        Alter(lookalike, null);
+        Assert.Single(node.Quotas.Table.Entities);
+        Alter(lookalike, 1);
+
+        Assert.All([node.Quotas, new QuotasInForce(node.Metadata)], one => Assert.Equal(2, one.Table.Entities.Count));
+
+        void Alter((string, string?)[] entity, double? rate)
+        {
+            QuotaAlteration change = new(entity, [(QuotaKeys.ProducerByteRate, rate)]);
+            if (ControllerState.AlterQuotas(node.Image, [change], validateOnly: false).Records is [_, ..] records)
+            {
+                node.Commit(records);
+            }
+        }
+    }
+
+    [Fact]
     public void A_snapshot_replaces_ACLs_and_quotas_and_a_late_follower_gets_them_all()
     {
         var (node, ahead) = (new Node(), new Node());
