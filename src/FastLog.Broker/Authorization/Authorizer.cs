@@ -36,7 +36,7 @@ internal sealed class Authorizer
     /// <summary>The newest metadata.</summary>
     public MetadataImage Image => _metadata();
 
-    /// <summary>Takes each change of the metadata, one at a time and in order. It counts whole or not at all.</summary>
+    /// <summary>Takes each change of the metadata, in order. No request sees only a part of one.</summary>
     public void Follow(SecurityChange change)
     {
         _acls = change.Acls.Aggregate(_acls, (table, one) => table.With(one.Acl, one.IsAdded));

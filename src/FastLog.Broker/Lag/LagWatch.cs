@@ -10,7 +10,7 @@ namespace FastLog.Broker.Lag;
 
 /// <summary>
 /// Measures the groups that this broker coordinates, and the share partitions that it leads. It does so only when
-/// asked, and metrics, the history and requests share the results. A measurement makes objects for each group, and
+/// asked, and metrics, the history and requests share the results. A measurement keeps new objects for each group, and
 /// none for each offset: those would live long enough to cause full collections.
 /// </summary>
 internal sealed class LagWatch
@@ -84,6 +84,7 @@ internal sealed class LagWatch
             var first = _offsets[next];
             var isComplete = ReadGroup(ref next);
             var course = before.GetValueOrDefault(first.Group) ?? new();
+            // An id comes twice while the partitions of a deleted share group linger and a consumer group has its name.
             if (_courses.TryAdd(first.Group, course) && isComplete)
             {
                 watched[first.Group] = Describe(first, course.Add(nowMs, _readings));

@@ -19,7 +19,7 @@ internal sealed class PatternRights
     /// <summary>What the first ACL of a name is added to.</summary>
     public static PatternRights Empty { get; } = new(ImmutableDictionary.Create<KafkaPrincipal, HostRights[]>());
 
-    /// <summary>Whom an ACL is about. One of before such names were checked is about nobody.</summary>
+    /// <summary>The principal of an ACL. A malformed one, which old ACLs may have, matches nobody.</summary>
     public static KafkaPrincipal PrincipalOf(string text) => KafkaPrincipal.Parse(text) ?? new KafkaPrincipal("", text);
 
     public bool Mentions(KafkaPrincipal principal) => _byPrincipal.ContainsKey(principal);
