@@ -97,7 +97,8 @@ internal sealed class SimulatedWorld : ILogger
         Exception? exception,
         Func<TState, Exception?, string> formatter)
     {
-        if (logLevel >= LogLevel.Error)
+        // A power cut is an exception here, and a real machine would not live to log it.
+        if (logLevel >= LogLevel.Error && exception is not SimulatedCrashException)
         {
             throw Fail($"logged as an error: {formatter(state, exception)} {exception}");
         }

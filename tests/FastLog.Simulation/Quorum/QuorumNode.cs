@@ -177,8 +177,14 @@ internal sealed class QuorumNode : SimulatedMachine, ILogListener
 
     void ILogListener.OnDurableEndAdvanced(PartitionLog log, long durableEndOffset) => _isMoreDurable = true;
 
-    void ILogListener.OnFailed(PartitionLog log, Exception failure) =>
-        throw new SimulationFailure($"the log of node {Id} failed: {failure}");
+    void ILogListener.OnFailed(PartitionLog log, Exception failure)
+    {
+        // A log takes a power cut in the middle of a change for a failure, but its machine has ended by then.
+        if (failure is not SimulatedCrashException)
+        {
+            throw new SimulationFailure($"the log of node {Id} failed: {failure}");
+        }
+    }
 
     protected override void OnStart()
     {
