@@ -1,4 +1,5 @@
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Loggers;
 using FastLog.Broker.Quotas;
 using FastLog.Cluster.Node;
 using FastLog.Configs;
@@ -101,7 +102,8 @@ public sealed class SecurityChangeTests
     {
         var node = new Node();
         var config = BrokerConfig.Parse(ServerProperties.Empty, "localhost").Config;
-        var clients = new ClientQuotas(config.Quotas, node.Quotas, TimeProvider.System);
+        var warnings = new LimitWarnings(NullLogger.Instance, TimeProvider.System);
+        var clients = new ClientQuotas(config.Quotas, node.Quotas, TimeProvider.System, warnings);
         List<bool> seen = [];
         SecurityChange.Follow(node.Metadata, _ => seen.Add(clients.AreSet));
 
