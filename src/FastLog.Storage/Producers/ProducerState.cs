@@ -36,6 +36,9 @@ internal sealed class ProducerState(long producerId)
     public bool LacksEarlierBatches { get; set; }
 
     public ref ProducerBatches Batches => ref _batches;
+
+    public bool IsExpired(long nowMs, long expirationMs) =>
+        TransactionFirstOffset == NoTransaction && nowMs - LastTimestampMs >= expirationMs;
 }
 
 /// <summary>A producer that is known to a log, as DescribeProducers shows it.</summary>

@@ -186,7 +186,7 @@ internal sealed partial class ProducerStateTable
         int before = _producers.Count;
         foreach ((long id, ProducerState producer) in _producers)
         {
-            if (producer.TransactionFirstOffset == ProducerState.NoTransaction && nowMs - producer.LastTimestampMs >= expirationMs)
+            if (producer.IsExpired(nowMs, expirationMs))
                 _producers.Remove(id);
         }
         return before - _producers.Count;

@@ -8,9 +8,9 @@ internal sealed class ReplayExpiry(long nowMs, long expirationMs)
 {
     /// <summary>
     /// A producer that stamps its records with old times looks expired, but may be about to send a batch again. So
-    /// those that wrote last stay until the broker's next check, as they would have without the crash.
+    /// of those that look expired, the last to write stay until the broker's next check, as without the crash.
     /// </summary>
-    public const int SparedCount = 16;
+    public const int SparedCount = 64;
 
     /// <summary>The table grows by so many and an eighth between two scans, which keeps their cost linear.</summary>
     public const int GrowthMin = 1024;
@@ -28,7 +28,8 @@ internal sealed class ReplayExpiry(long nowMs, long expirationMs)
     public void Expire(ProducerStateTable table, int sparedCount = SparedCount)
     {
         var last = new PriorityQueue<ProducerState, long>();
-        foreach (var producer in table.Producers.Where(producer => producer.Batches.Count > 0))
+        var expired = table.Producers.Where(producer => producer.IsExpired(nowMs, expirationMs));
+        foreach (var producer in expired.Where(producer => producer.Batches.Count > 0))
         {
             last.Enqueue(producer, producer.Batches.Newest.LastOffset);
             if (last.Count > sparedCount)
@@ -42,7 +43,7 @@ internal sealed class ReplayExpiry(long nowMs, long expirationMs)
             table.TrimExcess();
         }
 
-        foreach (var (producer, _) in last.UnorderedItems.Where(one => table.Find(one.Element.ProducerId) is null))
+        foreach (var (producer, _) in last.UnorderedItems)
         {
             table.Restore(producer);
         }

@@ -80,6 +80,32 @@ public sealed class ReplayExpiryTests
         Assert.True(stand.Append(Batch(7, timestampMs: 1)).IsDuplicate);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void It_is_known_however_many_live_producers_wrote_after_it(bool isTruncation)
+    {
+        var stand = new LogStand();
+        stand.MustAppend(Batch(0, timestampMs: 1));
+        for (var id = 1; id <= 2 * ReplayExpiry.GrowthMin; id++)
+        {
+            stand.MustAppend(Batch(id, stand.Clock.NowMs));
+        }
+
+        stand.Flush();
+
+        if (isTruncation)
+        {
+            stand.Log.TruncateTo(stand.Log.LogEndOffset - 1);
+        }
+        else
+        {
+            stand.Kill();
+        }
+
+        Assert.True(stand.Append(Batch(0, timestampMs: 1)).IsDuplicate);
+    }
+
     private static byte[] Batch(long producerId, long timestampMs) =>
         TestBatches.Make(timestampMs: timestampMs, producerId: producerId, producerEpoch: 0, baseSequence: 0);
 }
