@@ -16,7 +16,7 @@ public sealed partial class LogDirectory
     /// </summary>
     public void CheckpointRecoveryPoints()
     {
-        Guarded(() => TakeSnapshots(dueBytesMin: 0));
+        Guarded(() => TakeSnapshots(FindDueSnapshots()));
         Guarded(WriteRecoveryPoints);
     }
 

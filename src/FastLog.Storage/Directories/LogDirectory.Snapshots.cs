@@ -11,26 +11,38 @@ public sealed partial class LogDirectory
     /// </summary>
     internal void CheckpointBusyLogs() => Guarded(() =>
     {
-        if (TakeSnapshots(_options.SnapshotRule.EarlyBytesMin) is { Count: > 0 } logs)
+        var due = FindDueSnapshots();
+        var rolled = FindLogsWith(log => log.Snapshots.SealedBytesAfter(Checkpoints.RecoveryPoints[log.Partition]));
+        if (due.Concat(rolled).Sum(one => one.Bytes) < _options.SnapshotRule.EarlyBytesMin)
         {
+            return;
+        }
+
+        var logs = TakeSnapshots(due).Union(rolled.Select(one => one.Log)).ToList();
+        if (logs.Count > 0 && !IsOffline)
+        {
+            WriteEpochsTogether();
             WriteRecoveryPointsOf(logs);
         }
     });
 
-    // One log after the other, so that commits find at most one of these requests at the disk.
-    private List<PartitionLog> TakeSnapshots(long dueBytesMin)
-    {
-        List<(PartitionLog Log, long Bytes)> due = [];
-        foreach (var (_, log) in _logs)
-        {
-            if (log.Snapshots.DueBytes is > 0 and var bytes)
-            {
-                due.Add((log, bytes));
-            }
-        }
+    private List<(PartitionLog Log, long Bytes)> FindDueSnapshots() => FindLogsWith(log => log.Snapshots.DueBytes);
 
+    // The largest first.
+    private List<(PartitionLog Log, long Bytes)> FindLogsWith(Func<PartitionLog, long> bytesOf) =>
+    [
+        .. _logs
+            .Select(entry => (Log: entry.Value, Bytes: bytesOf(entry.Value)))
+            .Where(one => one.Bytes > 0)
+            .OrderByDescending(one => one.Bytes)
+            .ThenBy(one => one.Log.DirectoryPath, StringComparer.Ordinal),
+    ];
+
+    // One log after the other, so that commits find at most one of these requests at the disk.
+    private List<PartitionLog> TakeSnapshots(List<(PartitionLog Log, long Bytes)> due)
+    {
         // The two kinds of checkpoint do not wait for each other's turns.
-        if (due.Count == 0 || due.Sum(one => one.Bytes) < dueBytesMin || Space.IsFull || !_snapshotsLock.TryEnter())
+        if (due.Count == 0 || Space.IsFull || !_snapshotsLock.TryEnter())
         {
             return [];
         }
@@ -38,14 +50,10 @@ public sealed partial class LogDirectory
         try
         {
             WriteEpochsTogether();
-            var logs = due
-                .OrderByDescending(one => one.Bytes)
-                .ThenBy(one => one.Log.DirectoryPath, StringComparer.Ordinal)
-                .Take(_options.SnapshotRule.LogsMax)
-                .Select(one => one.Log)
-                .ToList();
+            var count = _options.SnapshotRule.CountForPass(due.Select(one => one.Log.Snapshots.SizeInBytes));
+            var logs = due[..count].ConvertAll(one => one.Log);
             logs.ForEach(log => Guarded(() => log.Snapshots.Take(this)));
-            return IsOffline ? [] : logs;
+            return logs;
         }
         finally
         {

@@ -102,9 +102,12 @@ internal sealed class LogCuts(SegmentSet set, LogCommits commits, LogProducers p
             count = MoveStart(offset);
         }
 
-        // Left to the next commit, this sync would take all logs of a retention check off the journal at once.
         if (count > 0)
         {
+            var baseOffset = set.Segments[0].BaseOffset;
+            set.Store.DeleteMarks(set.Store.ListMarks().FindAll(mark => mark.Offset <= baseOffset), set.Segments);
+
+            // Left to the next commit, this sync would take all logs of a retention check off the journal at once.
             set.Store.SyncDirectory();
         }
 
@@ -136,9 +139,6 @@ internal sealed class LogCuts(SegmentSet set, LogCommits commits, LogProducers p
             set.Store.Remove(segment, set.Config.FileDeleteDelayMs);
             set.Store.Snapshot(segment.BaseOffset).DeleteUnsynced();
         }
-
-        var baseOffset = set.Segments[0].BaseOffset;
-        set.Store.DeleteMarks(set.Store.ListMarks().FindAll(mark => mark.Offset <= baseOffset), set.Segments);
     }
 
     /// <summary>Cuts within the log; false, and nothing is changed, when it would end before its start.</summary>

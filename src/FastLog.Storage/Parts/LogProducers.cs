@@ -258,7 +258,11 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
     {
         try
         {
-            return [.. NewReplay(set.Segments).TableAt(offset).Producers.Where(one => one.TransactionFirstOffset >= 0)];
+            var replay = NewReplay(set.Segments);
+            var open = replay.TableAt(offset).Producers.Where(one => one.TransactionFirstOffset >= 0);
+
+            // A transaction whose marker lies in a hole would stay open for ever.
+            return replay.UnreplayedOffset is null ? [.. open] : [];
         }
         catch (DiskException failure) when (failure.IsUnreadable || failure.IsRefused)
         {

@@ -28,15 +28,31 @@ internal readonly struct LogSnapshots(SegmentSet set, LogCommits commits, LogPro
         {
             var active = set.Segments[^1];
             var replayBytes = active.SizeInBytes - active.MarkedBytes;
-            var snapshotBytes = ProducerSnapshot.SizeOf(producers.Table.Count);
-            return IsStateComplete && Rule.IsDue(replayBytes, snapshotBytes) ? replayBytes : 0;
+            return IsStateComplete && Rule.IsDue(replayBytes, SizeInBytes) ? replayBytes : 0;
         }
     }
+
+    /// <summary>The size of a snapshot that is taken now.</summary>
+    public long SizeInBytes => ProducerSnapshot.SizeOf(producers.Table.Count);
 
     private SnapshotRule Rule => set.Store.Resources.Options.SnapshotRule;
 
     // While the producers lack a hole, each start has to meet that hole again.
     private bool IsStateComplete => set.Damage.UnreplayedOffset is null;
+
+    /// <summary>The bytes of sealed segments that a start would read only because the stored recovery point is old.
+    /// Rolls have taken their snapshots.</summary>
+    public long SealedBytesAfter(long storedPoint)
+    {
+        var (segments, bytes) = (set.Segments, 0L);
+        for (var i = segments.Length - 2; i >= 0 && segments[i].NextOffset > storedPoint; i--)
+        {
+            var segment = segments[i];
+            bytes += segment.NextOffset <= set.RecoveryPoint ? segment.SizeInBytes - segment.MarkedBytes : 0;
+        }
+
+        return bytes;
+    }
 
     /// <summary>Takes one, unless the log is truncated or leaves the directory meanwhile.</summary>
     /// <exception cref="DiskException">The disk is full or failed. The earlier snapshots stay.</exception>
@@ -108,10 +124,11 @@ internal readonly struct LogSnapshots(SegmentSet set, LogCommits commits, LogPro
             }
 
             var active = set.Segments[^1];
-            var bytes = ProducerSnapshot.Encode(producers.Table);
+            var bytes = ProducerSnapshot.EncodeWithoutCrc(producers.Table);
             draft = new Draft(active, active.SizeInBytes, set.CutsCount, active.MarkAtEnd, bytes);
         }
 
+        ProducerSnapshot.WriteCrc(draft.Bytes);
         using var held = draft.Segment.Log.Acquire();
         new RecoveryAids(set).StoreRecoveryAids();
         commits.SyncBesideFlusher();

@@ -18,6 +18,14 @@ internal static class ProducerSnapshot
 
     public static byte[] Encode(ProducerStateTable table)
     {
+        var bytes = EncodeWithoutCrc(table);
+        WriteCrc(bytes);
+        return bytes;
+    }
+
+    /// <summary>The part of <see cref="Encode"/> that needs the table's lock.</summary>
+    public static byte[] EncodeWithoutCrc(ProducerStateTable table)
+    {
         byte[] bytes = new byte[SizeOf(table.Count)];
         BinaryPrimitives.WriteInt16BigEndian(bytes, Version);
         BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(CrcEnd), table.Count);
@@ -27,9 +35,11 @@ internal static class ProducerSnapshot
             EncodeEntry(producer, entry);
             entry = entry[EntryBytes..];
         }
-        BinaryPrimitives.WriteUInt32BigEndian(bytes.AsSpan(2), Crc32C.Compute(bytes.AsSpan(CrcEnd)));
         return bytes;
     }
+
+    public static void WriteCrc(Span<byte> bytes) =>
+        BinaryPrimitives.WriteUInt32BigEndian(bytes[2..], Crc32C.Compute(bytes[CrcEnd..]));
 
     /// <summary>Fills the table; false (and an empty table) when the bytes are no whole snapshot.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, ProducerStateTable table)

@@ -14,11 +14,14 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
     private const int EntriesPerRead = 120;
 
     private readonly Lock _lock = new();
+
+    // Held during a sync, which keeps the file open. Only the holder of _lock enters it.
+    private readonly Lock _syncing = new();
     private readonly List<AbortedTransactionEntry> _waiting = [];
     private IFile? _file;
     private int _stored;
     private bool _isLookedUp;
-    private bool _isDirty;
+    private volatile bool _isDirty;
     private volatile bool _isKnownEmpty;
     private long _checksum;
 
@@ -227,18 +230,35 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
             StoreWaiting();
     }
 
-    /// <summary>Makes all entries survive a crash.</summary>
+    /// <summary>Makes all entries survive a crash. Abort markers and readers do not wait for the sync.</summary>
     public void Flush()
     {
+        IFile file;
         lock (_lock)
         {
             // Taken out of the log meanwhile: nobody looks for it any more.
             if (owner.IsRetired)
                 return;
             StoreWaiting();
-            if (_isDirty && LookUp())
-                _file.FlushData();
-            _isDirty = false;
+            WaitForSync();
+            if (!_isDirty || !LookUp())
+                return;
+            (file, _isDirty) = (_file, false);
+            _syncing.Enter();
+        }
+
+        try
+        {
+            file.FlushData();
+        }
+        catch
+        {
+            _isDirty = true;
+            throw;
+        }
+        finally
+        {
+            _syncing.Exit();
         }
     }
 
@@ -254,8 +274,7 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
     {
         lock (_lock)
         {
-            _file?.Dispose();
-            _file = null;
+            CloseFile();
             _isLookedUp &= _stored == 0;
         }
     }
@@ -363,10 +382,22 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
         (_stored, _isDirty) = (count, true);
     }
 
-    private void DropFile()
+    private void WaitForSync()
     {
+        _syncing.Enter();
+        _syncing.Exit();
+    }
+
+    private void CloseFile()
+    {
+        WaitForSync();
         _file?.Dispose();
         _file = null;
+    }
+
+    private void DropFile()
+    {
+        CloseFile();
         store.Files.DeleteFile(Path);
         _stored = 0;
         _isLookedUp = true;

@@ -13,6 +13,26 @@ internal sealed record SnapshotRule(int LogBytesMin, int LogBytesPerSnapshotByte
     public static SnapshotRule Default { get; } =
         new(LogBytesMin: 1 << 20, LogBytesPerSnapshotByte: 8, EarlyBytesMin: 128 << 20, LogsMax: 256);
 
+    /// <summary>A checkpoint begins no more snapshots after so many bytes of them. Its recovery points and a clean stop
+    /// wait for it, and a saturated disk gives it only a small share.</summary>
+    public long PassBytesMax { get; init; } = 16 << 20;
+
+    /// <summary>How many of the due snapshots, of these sizes, one checkpoint takes.</summary>
+    public int CountForPass(IEnumerable<long> snapshotsBytes)
+    {
+        var (count, passBytes) = (0, 0L);
+        foreach (var bytes in snapshotsBytes.Take(LogsMax))
+        {
+            (count, passBytes) = (count + 1, passBytes + bytes);
+            if (passBytes >= PassBytesMax)
+            {
+                break;
+            }
+        }
+
+        return count;
+    }
+
     /// <param name="replayBytes">What was appended to the open segment since its last snapshot.</param>
     /// <param name="snapshotBytes">The size of a new one.</param>
     public bool IsDue(int replayBytes, long snapshotBytes) =>

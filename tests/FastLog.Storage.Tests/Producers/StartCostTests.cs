@@ -40,6 +40,37 @@ public sealed class StartCostTests
     }
 
     [Theory]
+    [InlineData(1)]
+    [InlineData(long.MaxValue)]
+    public void Nor_with_segments_that_are_too_small_for_an_early_checkpoint(long flushMessages)
+    {
+        var stand = new LogStand(config: new LogConfig { FlushMessages = flushMessages }, options: Options);
+        FillSegments(stand, 30);
+        Fill(stand, stand.Log, 5);
+
+        stand.Directory.CheckpointBusyLogs();
+
+        Assert.InRange(BytesReadAfterPowerCut(stand), 1, RecentBytesMax);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(long.MaxValue)]
+    public void A_log_that_has_rolled_gets_its_point_stored_once_although_no_snapshot_is_due(long flushMessages)
+    {
+        var stand = new LogStand(config: new LogConfig { FlushMessages = flushMessages }, options: Options);
+        FillSegments(stand, 10);
+
+        stand.Directory.CheckpointBusyLogs();
+
+        Assert.Empty(Marked(stand));
+        Assert.Equal(stand.Log.LogEndOffset, stand.Directory.Checkpoints.RecoveryPoints[LogStand.Partition]);
+        var writtenBytes = stand.Simulation!.WrittenBytes;
+        stand.Directory.CheckpointBusyLogs();
+        Assert.Equal(writtenBytes, stand.Simulation.WrittenBytes);
+    }
+
+    [Theory]
     [InlineData("stop")]
     [InlineData("roll")]
     [InlineData("truncation")]
@@ -107,6 +138,24 @@ public sealed class StartCostTests
         Assert.Equal(writtenBytes, stand.Simulation.WrittenBytes);
         stand.Directory.CheckpointRecoveryPoints();
         Assert.Equal([3, 4, 5, 6, 7, 8, 9], Marked(stand));
+    }
+
+    [Fact]
+    public void A_checkpoint_ends_its_snapshots_at_a_budget_and_still_writes_all_points()
+    {
+        var rule = Rule with { PassBytesMax = ProducerSnapshot.SizeOf(0) + 1 };
+        var stand = new LogStand(logs: 3, options: Options with { SnapshotRule = rule });
+        for (var i = 0; i < 3; i++)
+        {
+            Fill(stand, stand.Logs[i], i + 5);
+        }
+
+        stand.Directory.CheckpointRecoveryPoints();
+
+        Assert.Equal([1, 2], Marked(stand));
+        Assert.Equal([5, 6, 7], stand.Logs.Select(log => stand.Directory.Checkpoints.RecoveryPoints[log.Partition]));
+        stand.Directory.CheckpointRecoveryPoints();
+        Assert.Equal([0, 1, 2], Marked(stand));
     }
 
     [Theory]
@@ -185,6 +234,17 @@ public sealed class StartCostTests
             stand.Clock.NowMs += doTimesRise ? 1 : 0;
             var batch = TestBatches.Make(text: new string('x', BatchBytes), timestampMs: stand.Clock.NowMs);
             Assert.Equal(AppendError.None, log.Append(TestBatches.Sequence(batch), AppendOrigin.Client, 0).Error);
+        }
+
+        stand.Flush();
+    }
+
+    private static void FillSegments(LogStand stand, int count)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            Fill(stand, stand.Log, 3);
+            stand.Log.Roll();
         }
 
         stand.Flush();

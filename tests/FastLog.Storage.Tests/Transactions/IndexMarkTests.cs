@@ -167,6 +167,47 @@ public sealed class IndexMarkTests
     }
 
     [Fact]
+    public void Readers_do_not_wait_while_a_snapshot_syncs_the_index()
+    {
+        Begin(_stand, 1);
+        End(_stand, 1, isCommit: false);
+        List<AbortedRange> found = [];
+        var reader = new Thread(() => found.AddRange(_stand.Log.AbortedRanges(0, long.MaxValue)));
+        var hasRead = false;
+        Disk.OnSyncing = path =>
+        {
+            if (path == IndexPath)
+            {
+                reader.Start();
+                hasRead = reader.Join(TimeSpan.FromMinutes(1));
+            }
+        };
+
+        _stand.Directory.CheckpointBusyLogs();
+
+        Assert.True(hasRead);
+        Assert.Equal([Aborts[0]], found);
+    }
+
+    [Fact]
+    public void A_snapshot_for_a_deletion_opens_no_transaction_whose_marker_is_damaged()
+    {
+        Begin(_stand, 1);
+        End(_stand, 1, isCommit: true);
+        _stand.MustAppend(TestBatches.Make());
+        _stand.Log.Roll();
+        _stand.MustAppend(TestBatches.Make());
+        _stand.Flush();
+        Disk.Zero(_stand.LogPath(0, SegmentNames.Log), _stand.ReadAll()[0].Length, 40);
+        Disk.DeleteFile(_stand.LogPath(3, SegmentNames.Snapshot));
+        _stand.Log.AdvanceLogStart(3);
+
+        _stand.Kill();
+
+        Assert.Equal(4, _stand.Log.LastStableOffset(4));
+    }
+
+    [Fact]
     public void A_log_that_has_lost_its_end_loses_the_aborts_there_although_a_mark_covers_them()
     {
         WriteAround(_stand);
