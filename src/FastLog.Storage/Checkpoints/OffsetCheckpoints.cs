@@ -120,7 +120,7 @@ internal sealed class OffsetCheckpoints(DirectoryResources resources, string dir
         {
             if (_offsets.TryGetValue(partition, out long present) && present > offset)
                 Change(offsets => offsets[partition] = offset);
-            // The file may still have a higher one.
+            // A dropped entry stays on the disk until the next write, and may be higher.
             if (_dropped.Contains(partition))
                 WriteDropped();
         }

@@ -18,9 +18,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
     private readonly List<LogSegment> _segments = [];
     private readonly TransactionIndexCheck _transactions = new(store.Logger);
     private Dictionary<long, SegmentList.Entry> _listed = [];
-
-    // Those of the segment that is being loaded.
-    private List<IndexMark> _marks = [];
+    private List<IndexMark> _segmentMarks = [];
     private long _scannedBytes;
     private long _cutBytes;
     private bool _isChanged;
@@ -49,12 +47,12 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
             _listed = store.List.Read(request.CleanedOffset);
         var inventory = FindSegments(names);
         var bases = inventory.Bases;
-        var marks = IndexMark.Among(names);
+        var logMarks = IndexMark.Among(names);
         request = partition.IsMetadata ? request : request.WithSegments(bases);
         for (int i = 0; i < bases.Count; i++)
         {
             long limit = i + 1 < bases.Count ? bases[i + 1] : long.MaxValue;
-            if (!LoadSegment(bases[i], limit, names, marks))
+            if (!LoadSegment(bases[i], limit, names, logMarks))
             {
                 DropSegmentsBehind(bases, i);
                 break;
@@ -82,7 +80,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
     }
 
     /// <summary>False when the segment was cut: nothing behind it belongs to the log any more.</summary>
-    private bool LoadSegment(long baseOffset, long limit, HashSet<string> names, List<IndexMark> marks)
+    private bool LoadSegment(long baseOffset, long limit, HashSet<string> names, List<IndexMark> logMarks)
     {
         LogSegment segment = store.Find(baseOffset);
         _segments.Add(segment);
@@ -96,8 +94,8 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
             && names.Contains(SegmentNames.Of(baseOffset, SegmentNames.TimeIndex));
         // A roll syncs the log file; the indexes' last entries are synced by the flush after it, which moves the point on.
         bool areIndexesSynced = hasIndexes && (request.IsClean || limit < request.RecoveryPoint);
-        _marks = marks.FindAll(mark => mark.SegmentOffset == baseOffset && mark.Offset <= limit);
-        _isChanged |= _transactions.DropUnproven(segment, limit, areIndexesSynced, names, _listed, _marks);
+        _segmentMarks = logMarks.FindAll(mark => mark.SegmentOffset == baseOffset && mark.Offset <= limit);
+        _isChanged |= _transactions.DropUnproven(segment, limit, areIndexesSynced, names, _listed, _segmentMarks);
         if (isTrusted && ((areIndexesSynced && !isLast) || size == 0))
         {
             // Nothing of it is opened before somebody wants to read it, or write to it.
@@ -199,7 +197,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
         var file = new SalvagedFile(segment.Log.File, size);
         var epochs = isTrusted ? null : _epochs;
         var found = SegmentScan.Run(
-            segment, size, config.IndexIntervalBytes, crcFrom, epochs, request.PromisedEnd, file, _marks);
+            segment, size, config.IndexIntervalBytes, crcFrom, epochs, request.PromisedEnd, file, _segmentMarks);
         _scannedBytes += found.ScannedBytes;
         return found.Problem is not null && file.HasFailedBetween(found.SizeInBytes, size)
             ? found with { Problem = "the device cannot read the file" }
