@@ -141,8 +141,8 @@ internal sealed class StateBudget : IDisposable
         lock (_lock)
         {
             var refused = _refused is var (holder, client, followerId, atMs) && NowMs - atMs < RefusalShownMs
-                ? $"{new Holder(Holder.ClientType, client)} is refused more for {holder}"
-                    + (followerId is null ? "" : $", because its follower {followerId} is short of memory")
+                ? $"in the last minute {new Holder(Holder.ClientType, client)} was refused more for {holder}"
+                    + (followerId is null ? "" : $", because a replica on broker {followerId} is short of memory")
                 : null;
             return new(
                 _ledger.Census,

@@ -37,10 +37,12 @@ internal sealed record StateReport(
         }
 
         var most = StateCensus.Kinds.MaxBy(kind => Census.Bytes[(int)kind]);
+
+        // After a start the broker does not know who stored the state, and must not blame a client that added little.
         return $"the state of clients takes {Show(usedBytes)} of the {Show(boundBytes)} that broker {nodeId} has for "
             + $"it, mostly for {LabelOf(most).Replace('-', ' ')}"
             + (Holders is [var holder, ..] ? $"; {holder.Holder} has {Show(holder.Bytes)}" : "")
-            + (Clients is [var (client, bytes, address), ..]
+            + (Clients is [var (client, bytes, address), ..] && bytes >= usedBytes / 100
                 ? $"; {client}, last at {address}, has added {Show(bytes)}"
                 : "")
             + (Refused is null ? "" : $"; {Refused}");

@@ -9,5 +9,6 @@ internal static class ClientStateCheck
         Name,
         problem,
         "Have that client reuse its producers, transactional ids and groups, or give the broker more memory. To free "
-        + "some, lower producer.id.expiration.ms or transactional.id.expiration.ms, or delete unused groups.");
+        + "some, delete unused groups, lower producer.id.expiration.ms, or lower transactional.id.expiration.ms and "
+        + "restart.");
 }

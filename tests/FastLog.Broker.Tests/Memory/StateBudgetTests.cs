@@ -43,7 +43,7 @@ public sealed class StateBudgetTests
         Assert.Contains("mostly for producer ids; topic 't' has", warning);
         Assert.Contains("client 'job-* of User:ANONYMOUS', last at 127.0.0.1", warning);
         Assert.DoesNotContain("refused", warning);
-        Assert.Contains("is refused more for topic 't'", FindCheck(broker.Server)!.Reason);
+        Assert.Contains("was refused more for topic 't'", FindCheck(broker.Server)!.Reason);
         Assert.Contains(
             other.Send(new DescribeClusterRequest { IncludeAilments = true }, 2).Ailments,
             ailment => ailment.Kind == "client-state");
@@ -172,7 +172,7 @@ public sealed class StateBudgetTests
             follower.Count();
         }
 
-        Assert.Contains("because its follower 2 is short of memory", FindCheck(cluster[1])!.Reason);
+        Assert.Contains("a replica on broker 2 is short of memory", FindCheck(cluster[1])!.Reason);
         Assert.Contains("topic 't' has", FindCheck(cluster[2])!.Reason);
         Assert.Equal([ErrorCode.None], client.Write("alone", TriesMax));
         client.ClientId = "other";

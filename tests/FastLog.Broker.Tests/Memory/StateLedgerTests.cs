@@ -83,6 +83,17 @@ public sealed class StateLedgerTests
         Assert.Equal(family, NameFamily.Of(family));
     }
 
+    [Theory]
+    [InlineData(1_000, false)]
+    [InlineData(100_000_000, true)]
+    public void A_client_is_named_only_if_it_has_added_much(long bytes, bool isNamed)
+    {
+        var client = new Holder(Holder.ClientType, "app");
+        var report = new StateReport(CensusOf(600_000_000), [], [(client, bytes, "host")], [], Refused: null);
+
+        Assert.Equal(isNamed, report.Describe(nodeId: 1)!.Contains("client 'app'", StringComparison.Ordinal));
+    }
+
     private static Holder Topic(string name) => Holder.Of(StateKind.Producers, name);
 
     private static StateCensus CensusOf(int bytes)
