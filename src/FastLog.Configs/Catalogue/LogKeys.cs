@@ -63,7 +63,7 @@ internal static class LogKeys
             "FastLog's own: the reads and writes per second that each disk of the broker can do; 0 if unknown. "
             + "Scheduling and capacity estimates start from it, and follow measurements that contradict it.").Used(),
         IntKey("log.flush.latency.max.ms", "100", Between(0, 1000), Medium, ClusterWide,
-            "FastLog's own: the produce latency up to which a full disk may let small batches queue, so that it "
+            "FastLog's own: the produce latency up to which a saturated disk may let small batches queue, so that it "
             + "writes records once instead of twice. Lower values leave less of the disk for backlogs.").Used(),
         IntKey("log.flush.backoff.ms", "0", Between(0, 100), Medium, ReadOnly,
             "FastLog's own: the disk takes up new commits at most this often. Small writes then share more syncs "
