@@ -264,7 +264,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     private void Load()
     {
         CheckJournal(DirectoryPath, _options, _files);
-        _canSyncAll = _files.CanSyncAll(DirectoryPath);
+        _canSyncAll = ISyncAllDoubts.CanSyncAll(_files, DirectoryPath);
         Identify();
         if (_options.WasEmptied)
         {

@@ -74,9 +74,6 @@ public interface IFileSystem
     /// </summary>
     void SyncAll(string path);
 
-    /// <summary>Whether <see cref="SyncAll"/> is known to sync the file system of a directory.</summary>
-    internal bool CanSyncAll(string path) => true;
-
     /// <summary>How large the file system of a directory is, and how much of it is left to this process.</summary>
     DiskSpace SpaceOf(string path);
 

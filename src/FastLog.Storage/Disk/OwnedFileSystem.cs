@@ -6,7 +6,7 @@ namespace FastLog.Storage;
 /// The files of one log directory and its journal. Each call is first announced to <see cref="DiskAccess"/>, which
 /// notes the disk's progress and checks that the thread may wait.
 /// </summary>
-internal sealed class OwnedFileSystem(IFileSystem files, DiskExecutor disk) : IFileSystem
+internal sealed class OwnedFileSystem(IFileSystem files, DiskExecutor disk) : IFileSystem, ISyncAllDoubts
 {
     public IFile Open(string path, FileOpenMode mode) => new OwnedFile(For("open", path).Open(path, mode), disk);
 
@@ -36,7 +36,7 @@ internal sealed class OwnedFileSystem(IFileSystem files, DiskExecutor disk) : IF
 
     public void SyncAll(string path) => For("syncfs", path).SyncAll(path);
 
-    bool IFileSystem.CanSyncAll(string path) => For("statfs", path).CanSyncAll(path);
+    bool ISyncAllDoubts.CanSyncAll(string path) => ISyncAllDoubts.CanSyncAll(For("statfs", path), path);
 
     public DiskSpace SpaceOf(string path) => For("statfs", path).SpaceOf(path);
 

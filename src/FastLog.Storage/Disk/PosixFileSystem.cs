@@ -6,7 +6,7 @@ using Microsoft.Win32.SafeHandles;
 namespace FastLog.Storage;
 
 /// <summary>The kernel's file system.</summary>
-public sealed class PosixFileSystem : IFileSystem
+public sealed class PosixFileSystem : IFileSystem, ISyncAllDoubts
 {
     private const int OpenDirectoryFlags = 0x80000; // O_RDONLY | O_CLOEXEC
 
@@ -97,7 +97,7 @@ public sealed class PosixFileSystem : IFileSystem
 
     // FUSE and 9p do not pass syncfs on, gVisor syncs only open files, and ZFS has reported success for a pool that
     // was suspended. So it counts only where it is known to work.
-    bool IFileSystem.CanSyncAll(string path)
+    bool ISyncAllDoubts.CanSyncAll(string path)
     {
         using var directory = new SafeFileHandle(Libc.Open(path, OpenDirectoryFlags, 0), ownsHandle: true);
         return Environment.Is64BitProcess

@@ -4,7 +4,7 @@ namespace FastLog.Storage;
 /// A file system that asks for room and tries once more when the process has no descriptor left. Whatever needs one goes
 /// through here: a broker with too many connections must not lose its log directories.
 /// </summary>
-internal sealed class RoomMakingFileSystem(IFileSystem files, Action makeRoom) : IFileSystem
+internal sealed class RoomMakingFileSystem(IFileSystem files, Action makeRoom) : IFileSystem, ISyncAllDoubts
 {
     public IFile Open(string path, FileOpenMode mode)
     {
@@ -55,7 +55,7 @@ internal sealed class RoomMakingFileSystem(IFileSystem files, Action makeRoom) :
 
     public void SyncAll(string path) => Try(() => files.SyncAll(path));
 
-    bool IFileSystem.CanSyncAll(string path) => files.CanSyncAll(path);
+    bool ISyncAllDoubts.CanSyncAll(string path) => ISyncAllDoubts.CanSyncAll(files, path);
 
     public DiskSpace SpaceOf(string path) => files.SpaceOf(path);
 

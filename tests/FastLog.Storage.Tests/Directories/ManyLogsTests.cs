@@ -51,7 +51,7 @@ public sealed class ManyLogsTests
     [Fact]
     public void Only_file_systems_that_are_known_to_sync_get_a_syncfs()
     {
-        IFileSystem files = new PosixFileSystem();
+        ISyncAllDoubts files = new PosixFileSystem();
         var type = new DriveInfo(AppContext.BaseDirectory).DriveFormat;
 
         Assert.False(files.CanSyncAll("/proc"));

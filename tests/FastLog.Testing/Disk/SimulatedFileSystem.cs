@@ -7,7 +7,7 @@ namespace FastLog.Testing.Disk;
 /// names once their directory was. Fails on demand, fills up, and stops the machine at a chosen step. Seeded; safe for
 /// threads.
 /// </summary>
-public sealed class SimulatedFileSystem(int seed) : IFileSystem
+public sealed class SimulatedFileSystem(int seed) : IFileSystem, ISyncAllDoubts
 {
     private readonly Random _random = new(seed);
     private readonly HashSet<string> _locks = [];
@@ -243,7 +243,7 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
         }
     }
 
-    bool IFileSystem.CanSyncAll(string path) => !IgnoresSyncAll;
+    bool ISyncAllDoubts.CanSyncAll(string path) => !IgnoresSyncAll;
 
     public DiskSpace SpaceOf(string path)
     {
