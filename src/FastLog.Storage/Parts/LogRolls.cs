@@ -110,7 +110,6 @@ internal sealed class LogRolls(SegmentSet set, LogCommits commits, LogProducers 
         }
         catch
         {
-            // Appends go on in the old segment, and a start must not find another one in the midst of its offsets.
             set.RunToEnd(() => Unmake(next));
             throw;
         }
@@ -122,7 +121,6 @@ internal sealed class LogRolls(SegmentSet set, LogCommits commits, LogProducers 
     {
         segment.Log.Retire();
         set.Store.Snapshot(segment.BaseOffset).DeleteUnsynced();
-        set.Store.DeleteFiles(segment.BaseOffset);
-        set.Store.SyncDirectory();
+        set.Store.Unmake(segment.BaseOffset);
     }
 }

@@ -46,13 +46,39 @@ internal sealed class SegmentStore(DirectoryResources resources, string director
                 made.Add(Files.Open(PathOf(baseOffset, suffix) + nameEnd, FileOpenMode.CreateOrTruncate));
             if (preallocateBytes > 0)
                 made[0].Allocate(preallocateBytes);
+            return Adopt(baseOffset, nameEnd, made);
         }
         catch
         {
             made.ForEach(file => file.Dispose());
-            DeleteFiles(baseOffset, nameEnd);
+            if (nameEnd.Length == 0 && made.Count > 0)
+                Unmake(baseOffset);
+            else
+                DeleteFiles(baseOffset, nameEnd);
             throw;
         }
+    }
+
+    /// <summary>
+    /// Takes back a segment that the log has not begun. Appends go on in the one before it, so its name must not return
+    /// after a power cut: the start would end that segment there, and give up the records behind.
+    /// </summary>
+    /// <exception cref="DiskException">The directory must go offline.</exception>
+    public void Unmake(long baseOffset)
+    {
+        try
+        {
+            DeleteFiles(baseOffset);
+            SyncDirectory();
+        }
+        catch (DiskException failure) when (failure.IsOutOfSpace || failure.IsRefused)
+        {
+            throw failure.AsFinal();
+        }
+    }
+
+    private LogSegment Adopt(long baseOffset, string nameEnd, List<IFile> made)
+    {
         LogSegment segment = Make(baseOffset, nameEnd);
         using (segment.Log.Acquire())
         {

@@ -52,6 +52,7 @@ public sealed class InterruptedChangeTests
 
     [Theory]
     [InlineData(SegmentNames.TimeIndex, false)]
+    [InlineData(SegmentNames.TimeIndex, true)]
     [InlineData(SegmentNames.Snapshot, false)]
     [InlineData(SegmentNames.Snapshot, true)]
     public void A_roll_is_undone(string suffix, bool isRefused)
@@ -60,7 +61,12 @@ public sealed class InterruptedChangeTests
         Exception failure = isRefused
             ? new DiskException("open", path, Libc.PermissionDenied)
             : new InsufficientMemoryException();
-        _stand.OnFirst("open", path, () => throw failure);
+        _stand.OnFirst("open", path, () =>
+        {
+            // The kernel may store the new segment's name at any time.
+            _stand.Files.SyncDirectory(Path.GetDirectoryName(path)!);
+            throw failure;
+        });
 
         Assert.Same(failure, Record.Exception(_stand.Log.Roll));
 
