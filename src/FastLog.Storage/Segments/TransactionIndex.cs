@@ -398,6 +398,9 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
     private void DropFile()
     {
         CloseFile();
+
+        // If the file cannot be deleted, its entries must be found again, and not pass for none.
+        _isLookedUp = false;
         store.Files.DeleteFile(Path);
         _stored = 0;
         _isLookedUp = true;

@@ -99,6 +99,10 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
     public Task A_snapshot_that_is_made_again_for_a_deletion_has_the_transactions_that_were_open_there() =>
         Run(1022, 2_100, flushMessages: long.MaxValue, takesSnapshots: true);
 
+    [Fact]
+    public Task A_transaction_index_that_a_start_cannot_delete_does_not_pass_for_empty() =>
+        Run(586815705, 5_000, failsCalls: true, takesSnapshots: true);
+
     private async Task<LogFuzz> Run(
         int seed,
         int operations,
