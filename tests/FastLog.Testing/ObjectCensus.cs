@@ -21,12 +21,13 @@ public sealed class ObjectCensus
     /// <param name="isOutside">What is not counted or entered, such as a simulated disk.</param>
     public ObjectCensus(IEnumerable<object> roots, Func<object, bool> isOutside)
     {
-        var seen = new HashSet<object>(ReferenceEqualityComparer.Instance);
+        // What several fields share counts for each of them. Otherwise the order of a hash table would decide.
+        var seen = new Dictionary<string, HashSet<object>>();
         var open = new Queue<(object? Value, string Holder)>(roots.Select(root => ((object?)root, "root")));
         while (open.TryDequeue(out var next))
         {
             if (next.Value is not { } value || value is MemberInfo or Assembly or Thread or Pointer
-                || isOutside(value) || !(value is ValueType || seen.Add(value)))
+                || isOutside(value) || !(value is ValueType || SeenIn(next.Holder).Add(value)))
             {
                 continue;
             }
@@ -45,6 +46,9 @@ public sealed class ObjectCensus
                 open.Enqueue((field.GetValue(value), name ?? next.Holder));
             }
         }
+
+        HashSet<object> SeenIn(string holder) =>
+            seen.TryGetValue(holder, out var known) ? known : seen[holder] = new(ReferenceEqualityComparer.Instance);
     }
 
     /// <summary>The objects and array elements that a field holds, named as <c>Type._field</c>.</summary>
