@@ -63,9 +63,7 @@ public sealed class FirstFindingTests
             o => o with { First = Throttled(Ailing(o, "replica-backlog", nodeId: 2).First) },
             "warning replica-backlog .* warning throttle on broker 1, leader.replication.throttled.rate holds "),
         ["clients fill the memory"] = new(
-            "Clients fill the memory",
-            o => o with { First = new(1) { MemoryProblems = [ClientStateCheck.Of("topic 't' has 500 MiB")] } },
-            "warning client-state .*topic 't' has 500 MiB"),
+            "Clients fill the memory", o => Ailing(o, "client-state"), "warning client-state .* reuse its producers"),
 
         // Health does not look at transactions. It can only name the partitions that would refuse a marker.
         ["too few replicas are in sync to take any write, a marker included"] = new(
