@@ -159,14 +159,21 @@ internal sealed class JournalReplay(
                 continue;
             }
 
-            if (checkpoints.JournaledEnds[partition] == 0 && journal.Header.IsRandom)
+            var notedEnd = checkpoints.JournaledEnds[partition];
+            if (notedEnd == 0 && journal.Header.IsRandom)
             {
                 // The log was deleted or set aside, and this is another one.
                 continue;
             }
 
             var log = JournaledLog.Of(ReadTopicId(found.Key), found, lost: [], unknown: []);
-            if (checkpoints.JournaledEnds[partition] == 0)
+            if (notedEnd < log.EndOffset && journal.Header.IsRandom)
+            {
+                // The log could be opened after all, and was truncated since. A replay would bring those records back.
+                continue;
+            }
+
+            if (notedEnd == 0)
             {
                 _ends[partition] = journal.IsFull ? log.EndOffset : JournaledLog.UnknownEnd;
             }

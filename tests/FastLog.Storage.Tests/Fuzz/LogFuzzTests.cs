@@ -103,6 +103,10 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
     public Task A_transaction_index_that_a_start_cannot_delete_does_not_pass_for_empty() =>
         Run(586815705, 5_000, failsCalls: true, takesSnapshots: true);
 
+    [Fact]
+    public Task A_kept_journal_brings_back_no_records_that_were_truncated_since() =>
+        Run(551600981, 5_000, flushMessages: 10, failsCalls: true);
+
     private async Task<LogFuzz> Run(
         int seed,
         int operations,
