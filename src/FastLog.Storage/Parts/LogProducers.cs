@@ -229,11 +229,11 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
         var startOffset = set.Segments[removedCount].BaseOffset;
         if (ReadProducerSnapshot(startOffset) is null)
         {
-            var open = FindOpenAt(startOffset);
+            var replayed = ReplayTo(startOffset);
             using (set.PauseAppends())
             {
                 var table = TableBefore(startOffset);
-                open.FindAll(one => !(table.Find(one.ProducerId)?.TransactionFirstOffset >= 0)).ForEach(table.Restore);
+                replayed.FindAll(one => KnowsMore(one, table.Find(one.ProducerId))).ForEach(table.Restore);
                 WriteProducerSnapshot(set.Store, startOffset, producers: table);
             }
         }
@@ -252,17 +252,21 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
         set.Store.SyncDirectory();
     }
 
-    // The table has forgotten the transactions that ended since. But a crash may keep the older segments, and a
-    // truncation may then open such a transaction again.
-    private List<ProducerState> FindOpenAt(long offset)
+    private static bool KnowsMore(ProducerState replayed, ProducerState? known) =>
+        known is not { TransactionFirstOffset: >= 0 }
+        && (replayed.TransactionFirstOffset >= 0 || known is not { Batches.Count: > 0 });
+
+    // The table has forgotten the transactions that ended since, and all but a producer's last batches. But a crash may
+    // keep the older segments, and a truncation may then make that state the present one again.
+    private List<ProducerState> ReplayTo(long offset)
     {
         try
         {
             var replay = NewReplay(set.Segments);
-            var open = replay.TableAt(offset).Producers.Where(one => one.TransactionFirstOffset >= 0);
+            var producers = replay.TableAt(offset).Producers;
 
             // A transaction whose marker lies in a hole would stay open for ever.
-            return replay.UnreplayedOffset is null ? [.. open] : [];
+            return replay.UnreplayedOffset is null ? [.. producers] : [];
         }
         catch (DiskException failure) when (failure.IsUnreadable || failure.IsRefused)
         {
