@@ -97,9 +97,18 @@ internal sealed class DirectoryCheckpoints(string path, DirectoryResources resou
     /// <summary>Lowers none: retention and DeleteRecords may both have written a start that the log lacks.</summary>
     public void WriteLogStarts(IEnumerable<(SegmentSet Log, long Offset)> starts)
     {
-        LogStarts.SetAll(starts.Select(one => Entry(
-            one.Log, Math.Max(LogStarts[one.Log.Partition], Math.Max(one.Offset, one.Log.LogStartOffset)))));
-        NoteUntieredStarts(starts);
+        try
+        {
+            LogStarts.SetAll(starts.Select(one => Entry(
+                one.Log, Math.Max(LogStarts[one.Log.Partition], Math.Max(one.Offset, one.Log.LogStartOffset)))));
+            NoteUntieredStarts(starts);
+        }
+        catch (Exception failure) when (failure is not DiskException)
+        {
+            // The disk may have the new starts, while the logs go on with the old ones.
+            starts.FirstOrDefault().Log?.Home.Halt(failure);
+            throw;
+        }
     }
 
     /// <summary>After a cut, which may also lower the start.</summary>

@@ -75,14 +75,14 @@ internal sealed class LogCuts(SegmentSet set, LogCommits commits, LogProducers p
         }
 
         producers.KeepProducers(set.Segments.FloorIndex(offset));
+        set.RaiseNotedStart(offset);
         try
         {
-            set.RaiseNotedStart(offset);
             StartAt(offset);
         }
         catch (Exception failure) when (failure is not (DiskException or LogUnavailableException))
         {
-            // The next start may find the new start or the old one.
+            // The disk has the new start, and this log may still have the old one.
             set.Home.Halt(failure);
             throw;
         }
