@@ -28,6 +28,9 @@ internal sealed class OffsetCheckpoints(DirectoryResources resources, string dir
     private readonly Dictionary<TopicPartition, long> _disputed = [];
     private Dictionary<TopicPartition, long> _offsets = [];
 
+    // A write that failed at its very end has changed the file, which may then have higher offsets than these.
+    private bool _mayDiffer;
+
     /// <summary>Whether the start found the file, could read it, and found every log that it tells of.</summary>
     public bool WasWhole { get; private set; }
 
@@ -121,8 +124,8 @@ internal sealed class OffsetCheckpoints(DirectoryResources resources, string dir
             if (_offsets.TryGetValue(partition, out long present) && present > offset)
                 Change(offsets => offsets[partition] = offset);
             // A dropped entry stays on the disk until the next write, and may be higher.
-            if (_dropped.Contains(partition))
-                WriteDropped();
+            if (_dropped.Contains(partition) || _mayDiffer)
+                Change(_ => { });
         }
     }
 
@@ -155,7 +158,7 @@ internal sealed class OffsetCheckpoints(DirectoryResources resources, string dir
         lock (_lock)
         {
             _disputed.Remove(partition);
-            if (_offsets.ContainsKey(partition) || _dropped.Contains(partition))
+            if (_offsets.ContainsKey(partition) || _dropped.Contains(partition) || _mayDiffer)
                 Change(offsets => offsets.Remove(partition));
         }
     }
@@ -176,11 +179,12 @@ internal sealed class OffsetCheckpoints(DirectoryResources resources, string dir
         {
             Dictionary<TopicPartition, long> changed = new(_offsets);
             change(changed);
+            _mayDiffer = true;
             // The copy first: offsets rise, and a crash between the two must not look like a damaged file.
             WriteCopy(changed);
             resources.Space.UseReserve(() => _file.Write(changed));
             _dropped.Clear();
-            _offsets = changed;
+            (_offsets, _mayDiffer) = (changed, false);
         }
     }
 

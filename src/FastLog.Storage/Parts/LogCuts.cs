@@ -170,6 +170,7 @@ internal sealed class LogCuts(SegmentSet set, LogCommits commits, LogProducers p
         Cut(Math.Min(offset, set.Segments[0].BaseOffset), () =>
         {
             producers.RemoveSnapshots();
+            DeleteLeftSegments();
             RemoveSegmentsBehind(-1);
             producers.PlaceProducerSnapshot(offset, producerSnapshot.Span);
             PersistLogStart(offset);
@@ -209,6 +210,11 @@ internal sealed class LogCuts(SegmentSet set, LogCommits commits, LogProducers p
         set.Home.ForgetJournaled(commits);
         set.Offsets.LowerDurableEnd(offset);
     }
+
+    // An interrupted deletion leaves segments below the log's start. With a lower start they would count again.
+    private void DeleteLeftSegments() => SegmentInventory.BasesOf(set.Store.Files.ListFiles(set.Store.Directory))
+        .FindAll(baseOffset => baseOffset < set.Segments[0].BaseOffset)
+        .ForEach(baseOffset => set.Store.DeleteFiles(baseOffset));
 
     // Newest first and synced before anything else is cut, so that a crash on the way leaves no hole.
     private void RemoveSegmentsBehind(int last)

@@ -115,6 +115,14 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
     public Task Retention_that_a_full_heap_interrupts_leaves_no_start_that_only_the_disk_has() =>
         Run(113433776, 10_000, failsCalls: true);
 
+    [Fact]
+    public Task Segments_that_a_deletion_has_left_do_not_return_when_the_log_begins_anew() =>
+        Run(581367324, 20_000, failsCalls: true, takesSnapshots: true);
+
+    [Fact]
+    public Task A_truncation_lowers_a_checkpoint_whose_write_seemed_to_fail() =>
+        Run(581367325, 20_000, failsCalls: true);
+
     private async Task<LogFuzz> Run(
         int seed,
         int operations,
