@@ -222,8 +222,14 @@ public sealed partial class LogDirectory
             return _logs[partition] = OpenPrepared(prepared, config);
         string path = PathOf(partition);
         bool isExisting = _unopened.TryGetValue(partition, out Guid? knownId) || _files.DirectoryExists(path);
+        if (isExisting && _unreplayed.TryGetValue(partition, out var refusal))
+        {
+            throw refusal;
+        }
+
         if (!isExisting)
         {
+            _unreplayed.TryRemove(partition, out _);
             Space.RequireReserve();
             Checkpoints.Remove(partition);
             _files.CreateDirectory(path);

@@ -37,6 +37,10 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     private readonly DirectoryRepair _repair;
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _logs = new();
     private readonly ConcurrentDictionary<TopicPartition, Guid?> _unopened = new();
+
+    // Logs whose journaled records the start could not write. They stay closed until the next start does.
+    private ConcurrentDictionary<TopicPartition, DiskException> _unreplayed = [];
+
     private readonly Lock[] _partitionLocks = [.. Enumerable.Range(0, PartitionLocksCount).Select(_ => new Lock())];
     private readonly Lock _changeLock = new();
     private readonly Lock _rootLock = new();
@@ -305,7 +309,12 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
             }
 
             // Also when this directory keeps no journal any more: the one before it may have.
-            Space.UseReserve(() => new JournalReplay(_files, DirectoryPath, Checkpoints, _logger).Run(_unopened.Keys));
+            Space.UseReserve(() =>
+            {
+                var replay = new JournalReplay(_files, DirectoryPath, Checkpoints, _logger);
+                replay.Run(_unopened.Keys);
+                _unreplayed = new(replay.Refusals);
+            });
         }
 
         var place = _journal?.Place ?? new JournalPlace(_files, DirectoryPath);

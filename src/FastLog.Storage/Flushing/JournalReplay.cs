@@ -22,6 +22,9 @@ internal sealed class JournalReplay(
     private int _entriesCount;
     private int _logsCount;
 
+    /// <summary>The logs whose entries were kept, each with the refusal of its file.</summary>
+    public Dictionary<TopicPartition, DiskException> Refusals { get; } = [];
+
     /// <summary>Whether a guard exists that no journal explains, nor the clean stop of an earlier release.</summary>
     public static bool IsJournalMissing(IFileSystem files, string directory) =>
         new JournalGuard(files, directory).Exists
@@ -223,6 +226,7 @@ internal sealed class JournalReplay(
                 refusal.Message,
                 partition);
             refused.AddRange(entries);
+            Refusals[partition] = refusal;
         }
     }
 

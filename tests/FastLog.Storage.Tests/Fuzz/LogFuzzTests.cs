@@ -123,6 +123,10 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
     public Task A_truncation_lowers_a_checkpoint_whose_write_seemed_to_fail() =>
         Run(581367325, 20_000, failsCalls: true);
 
+    [Fact]
+    public Task A_log_stays_closed_while_the_journal_keeps_its_records() =>
+        Run(566379148, 10_000, failsCalls: true, takesSnapshots: true);
+
     private async Task<LogFuzz> Run(
         int seed,
         int operations,
