@@ -180,9 +180,13 @@ internal sealed class OffsetCheckpoints(DirectoryResources resources, string dir
             Dictionary<TopicPartition, long> changed = new(_offsets);
             change(changed);
             _mayDiffer = true;
-            // The copy first: offsets rise, and a crash between the two must not look like a damaged file.
-            WriteCopy(changed);
+            // A copy that is lower than the file tells of damage, so a crash between the two must leave it higher.
+            var falls = _copy is not null && changed.Any(entry => entry.Value < _offsets.GetValueOrDefault(entry.Key));
+            if (!falls)
+                WriteCopy(changed);
             resources.Space.UseReserve(() => _file.Write(changed));
+            if (falls)
+                WriteCopy(changed);
             _dropped.Clear();
             (_offsets, _mayDiffer) = (changed, false);
         }

@@ -60,19 +60,11 @@ internal sealed class FailingCalls(Random random, SimulatedFileSystem disk)
         Thrown = random.Next(3) switch
         {
             0 => new InsufficientMemoryException(),
-            1 when call is "open" or "stat" or "readdir" or "unlink" or "rmdir" && !IsDisputedStarts(path) =>
+            1 when call is "open" or "stat" or "readdir" or "unlink" or "rmdir" =>
                 new DiskException(call, path, Libc.PermissionDenied),
             _ => new DiskException(call, path, call == "pread" ? TimedOut : DiskException.InputOutputError),
         };
         OnThrown(call, $"<{call} of {path}: {(Thrown as DiskException)?.ErrorNumber ?? -1}>");
         throw Thrown;
     }
-
-    // A crash while a log begins anew leaves a lower start in the copy. If the file is refused too, only the copy
-    // speaks, and the broker rightly reports the records between the two starts as missing.
-    private bool IsDisputedStarts(string path) =>
-        Path.GetFileName(path) == OffsetCheckpointFile.LogStart
-        && new OffsetCheckpointFile(disk, path).ReadOrEmpty() is var starts
-        && new OffsetCheckpointFile(disk, path + OffsetCheckpoints.CopySuffix).ReadOrEmpty()
-            .Any(copied => copied.Value < starts.GetValueOrDefault(copied.Key));
 }

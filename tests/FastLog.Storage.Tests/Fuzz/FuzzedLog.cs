@@ -165,9 +165,8 @@ internal sealed partial class FuzzedLog(Random random, LogStand stand, int numbe
 
     public void VerifyAll()
     {
-        // A crash while a log begins anew may leave two starts noted.
         Assert.True(
-            Log.Damage.Offset is null || Log.Damage.HasLostStart,
+            Log.Damage.Offset is null,
             $"log {number}: taken for damaged at {Log.Damage.Offset}, in doubt at {Log.Damage.DoubtedOffset}");
         List<byte[]> batches = LogStand.ReadAll(Log);
         if (Model.HasExactly(batches))
