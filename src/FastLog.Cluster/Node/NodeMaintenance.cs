@@ -18,7 +18,7 @@ internal sealed class NodeMaintenance(
     // Kafka's log.flush.scheduler has a period of this order too.
     private const long ShortPeriodMs = 1000;
 
-    // A start after a crash reads about what was written in this time, and a disk reads as fast as it writes.
+    // A start after a crash reads what was written in this time, on top of what SnapshotRule leaves to it.
     private const long BusyLogsPeriodMs = 5 * 1000;
 
     // A file is closed at the second look that finds it unused. Opening it again costs microseconds.
