@@ -25,9 +25,12 @@ internal readonly record struct DiskCost(double Bytes, double Requests)
     public static DiskCost ToSegment(double bytes, PlannerScale scale, bool isCached = false) =>
         new(bytes + scale.BlockBytes, Math.Max(1, bytes / scale.StreamRequestBytes) + (isCached ? 1 : 0));
 
-    /// <summary>What a step of the journal costs whatever it commits: a write, its padding and its commit record.
+    /// <summary>
+    /// What a step of the journal costs besides its commits: its padding, its commit record, and the part of its write
+    /// that so many bytes of commits have not paid for.
     /// </summary>
-    public static DiskCost OfJournalStep(PlannerScale scale) => new(1.5 * scale.BlockBytes, 1);
+    public static DiskCost OfJournalStep(PlannerScale scale, double bytes = 0) =>
+        new(1.5 * scale.BlockBytes, Math.Max(0, 1 - OfStream(bytes, scale).Requests));
 
     /// <summary>What a step of the segments costs whatever it commits: the file system's own two writes.</summary>
     public static DiskCost OfSegmentStep(PlannerScale scale) => new DiskCost(scale.BlockBytes, 1) * 2;

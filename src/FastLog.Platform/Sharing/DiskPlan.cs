@@ -14,7 +14,7 @@ internal readonly record struct DiskPlan
     private const double BusyShareMin = 0.1;
 
     /// <summary>Too many requests cost three times as much rate as too few, so the plan stays below the cap.</summary>
-    private const double RequestsShare = 0.92;
+    private const double RequestsShare = 0.96;
 
     /// <summary>Writing once must save this share of the load's cost, or it is not worth its latency. An urgent
     /// backlog is glad of a fifth of that.</summary>

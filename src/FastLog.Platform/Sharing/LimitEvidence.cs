@@ -38,7 +38,8 @@ internal readonly record struct LimitEvidence
     /// <inheritdoc cref="DiskWindow.HasWaitingBacklog"/>
     public bool HasWaitingBacklog { get; init; }
 
-    /// <inheritdoc cref="DiskWindow.WroteOnce"/>
+    /// <summary>Whether small commits went to their segments in the last window. A load that has ended shows nothing.
+    /// </summary>
     public bool WroteOnce { get; init; }
 
     /// <inheritdoc cref="RoundSplit.LacksRequests"/>
@@ -72,7 +73,8 @@ internal readonly record struct LimitEvidence
         { HasProbeNextStep: true, HasQueued: false, HasWaitingBacklog: false } => LimitFinding.Unverified,
         { IsProbe: true } => LimitFinding.Confirmed,
         { HasQueued: true, FallsShort: true, WroteOnce: true, Limit.Bytes: > 0 } => LimitFinding.TooManyRequests,
-        { HasLostRecords: true, FallsShort: true, IsFilled: false, Limit.Bytes: > 0 } => LimitFinding.TooManyRequests,
+        { HasLostRecords: true, FallsShort: true, WroteOnce: true, IsFilled: false, Limit.Bytes: > 0 } =>
+            LimitFinding.TooManyRequests,
         { HasQueued: true, FallsShort: true, MayLengthenRounds: true, IsFilled: false } => LimitFinding.ShortRounds,
         { HasQueued: true, FallsShort: true, ShowsCap: true } => LimitFinding.ByteCap,
         { HasWaitingBacklog: true, IsFilled: true, Limit.Bytes: 0 } => LimitFinding.ByteCap,

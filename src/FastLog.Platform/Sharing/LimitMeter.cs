@@ -155,7 +155,9 @@ internal sealed class LimitMeter(PlannerScale scale)
                 _verifiedAt = Math.Min(_verifiedAt, _now - LoweredSeconds);
                 break;
             case LimitFinding.SpareRequests:
-                var mayPass = seen.MeetsLimit && _now - _ceiling.At >= LoweredSeconds;
+                // A try beyond the ceiling delays commits, so somebody must be waiting for what it may gain.
+                var isWanted = seen.HasQueued || seen.HasWaitingBacklog;
+                var mayPass = isWanted && seen.MeetsLimit && _now - _ceiling.At >= LoweredSeconds;
                 Limit = Limit with { Requests = _ceiling.Raise(Limit, mayPass) };
                 break;
             case LimitFinding.TooManyRequests:

@@ -68,7 +68,9 @@ internal struct RoundSplit(in DiskPlan plan, PlannerScale scale, bool isJournalA
     /// <param name="sizeInBytes">The size of the commit.</param>
     /// <param name="isCached">Whether its log is written through the page cache.</param>
     /// <param name="beside">What else the flusher asks of the device in the time of a round.</param>
-    public bool TryMove(int sizeInBytes, bool isCached, DiskCost beside = default)
+    /// <param name="journaledBytes">What the journal holds of its log. The write takes that along, so its write-out
+    /// needs none of the requests that were counted for it.</param>
+    public bool TryMove(int sizeInBytes, bool isCached, DiskCost beside = default, long journaledBytes = 0)
     {
         if (!_movesCommits || sizeInBytes < scale.MovedCommitBytesMin)
         {
@@ -76,7 +78,8 @@ internal struct RoundSplit(in DiskPlan plan, PlannerScale scale, bool isJournalA
         }
 
         var cost = Cost - DiskCost.ThroughJournal(sizeInBytes, scale)
-            + DiskCost.ToSegment(sizeInBytes, scale, isCached);
+            + DiskCost.ToSegment(sizeInBytes + journaledBytes, scale, isCached)
+            - DiskCost.OfStream(journaledBytes, scale);
         if ((beside + cost).ShareOf(_limit) >= (beside + Cost).ShareOf(_limit))
         {
             LacksRequests = true;

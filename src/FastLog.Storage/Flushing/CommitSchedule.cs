@@ -28,6 +28,7 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
     private readonly List<RoundQueue.Commit> _round = [];
     private readonly List<CommitStep> _running = [];
     private long _forJournalBytes;
+    private long _leftToJournalBytes;
     private double _journalSeconds;
     private DiskCost _costSinceRound;
     private int _journalStepsCount;
@@ -225,7 +226,9 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
         }
 
         step.IsJournal = step.Commits.Count > 0;
-        split.AddStep(step.IsJournal && !IsJournalApart ? DiskCost.OfJournalStep(options.PlannerScale) : default);
+        var ownCost = DiskCost.OfJournalStep(options.PlannerScale, _leftToJournalBytes + split.JournaledBytes);
+        split.AddStep(step.IsJournal && !IsJournalApart ? ownCost : default);
+        _leftToJournalBytes = 0;
         _journalSeconds = _plan.SecondsOf(split.Cost);
         _costSinceRound = _plan.MovesCommits ? _costSinceRound + split.Cost : default;
         device.NoteRound(split);
@@ -297,13 +300,14 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
         foreach (var commit in _round)
         {
             var log = commit.Log;
-            if (!commit.IsSmall || split.TryMove(commit.SizeInBytes, log.IsCached, beside))
+            if (!commit.IsSmall || split.TryMove(commit.SizeInBytes, log.IsCached, beside, log.JournaledBytes))
             {
                 _writeOuts.NoteSync(log);
                 step.Add(log);
             }
             else
             {
+                _leftToJournalBytes += commit.SizeInBytes;
                 _leftToJournal.Add(log);
             }
         }
