@@ -172,7 +172,7 @@ internal sealed class JournalReplay(
             var log = JournaledLog.Of(ReadTopicId(found.Key), found, lost: [], unknown: []);
             if (notedEnd < log.EndOffset && journal.Header.IsRandom)
             {
-                // The log could be opened after all, and was truncated since. A replay would bring those records back.
+                // An earlier release opened the log after all, and truncated it. A replay would undo that.
                 continue;
             }
 

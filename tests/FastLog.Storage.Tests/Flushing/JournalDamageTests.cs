@@ -259,6 +259,23 @@ public sealed class JournalDamageTests
         Assert.Equal([Count, null, 0], Ends());
     }
 
+    // Release 0.7.0 opened a log as soon as its files allowed, so a kept journal could outlive a truncation.
+    [Fact]
+    public void A_kept_journal_brings_back_no_records_that_were_truncated_since()
+    {
+        var kept = RestartAndKeepEntriesOf(1);
+        var bytes = Disk.ReadAll(kept);
+        Restart();
+        Open(1).TruncateTo(2);
+        Disk.WriteAll(kept, bytes);
+        new JournalGuard(Disk, _stand.RootPath).Create();
+
+        Restart();
+
+        AssertWhole(Count, 2, 0);
+        Assert.False(Disk.FileExists(kept));
+    }
+
     [Fact]
     public void The_journal_corrects_a_flipped_base_offset_in_a_segment()
     {
@@ -386,6 +403,15 @@ public sealed class JournalDamageTests
     {
         Disk.Crash(survival);
         _directory = new LogStand(Disk, logs: 0, options: _stand.DirectoryOptions).Directory;
+    }
+
+    // The log's files are refused during this start only. Returns the path of the kept journal.
+    private string RestartAndKeepEntriesOf(int number)
+    {
+        Disk.Fault = (call, path) => call == "open" && path.Contains($"orders-{number}") ? Libc.PermissionDenied : 0;
+        Restart();
+        Disk.Fault = null;
+        return Path.Combine(_stand.RootPath, Disk.ListFiles(_stand.RootPath).Single(JournalNames.IsKept));
     }
 
     private PartitionLog Open(int number) =>

@@ -104,10 +104,6 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
         Run(586815705, 5_000, failsCalls: true, takesSnapshots: true);
 
     [Fact]
-    public Task A_kept_journal_brings_back_no_records_that_were_truncated_since() =>
-        Run(551600981, 5_000, flushMessages: 10, failsCalls: true);
-
-    [Fact]
     public Task A_snapshot_that_is_made_again_keeps_producers_with_many_later_batches() =>
         Run(113433777, 10_000, failsCalls: true, takesSnapshots: true);
 
