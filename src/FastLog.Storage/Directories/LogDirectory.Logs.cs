@@ -119,6 +119,7 @@ public sealed partial class LogDirectory
                     Space.UseReserve(() => _files.Rename(PathOf(partition), Path.Combine(DirectoryPath, stray)));
                     _files.SyncDirectory(DirectoryPath);
                     _unopened.TryRemove(partition, out _);
+                    _unreplayed.TryRemove(partition, out _);
                     Checkpoints.Remove(partition);
                 }
             }
@@ -339,6 +340,7 @@ public sealed partial class LogDirectory
             string deleted = Path.Combine(
                 DirectoryPath, DeletedDirectoryName.Of(partition, NodeEnvironment.Current.NewId()));
             Space.UseReserve(() => _files.Rename(path, deleted));
+            _unreplayed.TryRemove(partition, out _);
             renamed.Add((deleted, log, delayMs));
         }
         if (renamed.Count == 0)

@@ -276,6 +276,35 @@ public sealed class JournalDamageTests
         Assert.False(Disk.FileExists(kept));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_kept_journal_does_not_close_a_later_log_of_the_same_name(bool isSetAside)
+    {
+        var partition = _stand.Logs[1].Partition;
+        RestartAndKeepEntriesOf(1);
+        Assert.True(Assert.Throws<DiskException>(() => Open(1)).IsRefused);
+        if (isSetAside)
+        {
+            _directory.SetAside(partition);
+        }
+        else
+        {
+            _directory.DeleteAll([partition]);
+        }
+
+        var numbers = Enumerable.Range(1, 40);
+        _directory.Prepare(
+            [.. numbers.Select(i => new NewLog(partition with { Partition = i }, LogStand.TopicId, _stand.Config))]);
+        Assert.True(Disk.DirectoryExists(_stand.Logs[1].DirectoryPath));
+        Open(1).Append(TestBatches.Sequence(TestBatches.Make(1)), AppendOrigin.Client, leaderEpoch: 0);
+
+        // A repair closes the log and opens it again.
+        _directory.Mend(partition, () => { });
+
+        Assert.Single(LogStand.ReadAll(Open(1)));
+    }
+
     [Fact]
     public void The_journal_corrects_a_flipped_base_offset_in_a_segment()
     {
