@@ -47,6 +47,14 @@ public sealed class CommitScheduleTests : IScheduledJournal
         Assert.Equal([tiny], step.Commits);
     }
 
+    [Fact]
+    public void A_round_takes_half_of_a_long_queue_of_large_commits()
+    {
+        AddMany(500_000);
+
+        Assert.InRange(Begin().Commits.Count, 50, 51);
+    }
+
     [Theory]
     [InlineData(16_000, 80_000)]
     [InlineData(500_000, 80_000)]
