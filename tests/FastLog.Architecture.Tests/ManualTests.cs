@@ -9,7 +9,9 @@ public sealed class ManualTests
     [Fact]
     public void Every_link_leads_to_a_file_and_its_heading()
     {
-        var links = Pages.Concat(Repository.Files("src", "*.md")).Concat(Directory.GetFiles(Repository.Root, "*.md"))
+        string[] folders = ["docs", "src", "tests", "tools"];
+        var links = folders.SelectMany(folder => Repository.Files(folder, "*.md"))
+            .Concat(Directory.GetFiles(Repository.Root, "*.md"))
             .SelectMany(page => LinksOf(page).Select(target => (page, target)))
             .ToList();
         var broken = links.Where(link => !Exists(link.page, link.target))

@@ -10,7 +10,7 @@
 #
 # A bad disk may hit the commit journal too. Each fault also meets three new topics with one, two and three replicas,
 # whose minimum, acks and syncing are drawn from the seed and printed. An operator follows `cluster health` until it is
-# ok, and then each topic must have all that its configuration promises. CONTRIBUTING.md says what that is.
+# ok, and then each topic must have all that its configuration promises. README.md in this folder says what that is.
 #
 # A process that is ended cannot leak, so in the second half node 1 suffers everything but that. The last lines tell
 # its memory and descriptors in each quarter of that time: "level", "filling" (it grows more and more slowly, like a
