@@ -15,7 +15,7 @@ internal static class ClusterCommand
 {
     /// <summary>The command.</summary>
     public static Command Create() => new(
-        "cluster", "Describe the cluster; change its controllers, leaders, replicas and feature levels.")
+        "cluster", "Describe a cluster, check its health, change its nodes, replicas and features; run a demo cluster.")
     {
         Describe(),
         ClusterHealthCommand.Create(),

@@ -56,8 +56,17 @@ internal sealed class ExitCodeHelp(HelpAction help) : SynchronousCommandLineActi
     /// <inheritdoc/>
     public override int Invoke(ParseResult parseResult)
     {
-        var exitCode = help.Invoke(parseResult);
+        var exitCode = 0;
         var output = parseResult.InvocationConfiguration.Output;
+        if (parseResult.CommandResult.Command is RootCommand root)
+        {
+            Overview.Write(root, output, help.MaxWidth);
+        }
+        else
+        {
+            exitCode = help.Invoke(parseResult);
+        }
+
         output.WriteLine("Exit codes:");
         foreach (var (code, meaning) in Of(parseResult.CommandResult.Command))
         {

@@ -6,18 +6,18 @@ namespace FastLog.Server.Commands.Topics;
 /// <summary>The options that say what a new topic is like, for <c>topic create</c> and <c>kafka-topics</c>.</summary>
 internal sealed class NewTopicOptions
 {
-    private readonly Option<int> _partitions = new("--partitions", "-p")
+    private const short BrokersDefault = -1;
+
+    private readonly Option<int?> _partitions = new("--partitions", "-p")
     {
         Description = "The number of partitions. Default: the broker's num.partitions.",
         HelpName = "N",
-        DefaultValueFactory = _ => -1,
     };
 
-    private readonly Option<short> _replicationFactor = new("--replication-factor", "-r")
+    private readonly Option<short?> _replicationFactor = new("--replication-factor", "-r")
     {
         Description = "The number of replicas of each partition. Default: the broker's default.replication.factor.",
         HelpName = "N",
-        DefaultValueFactory = _ => -1,
     };
 
     private readonly Option<string?> _assignment = new("--replica-assignment")
@@ -45,8 +45,7 @@ internal sealed class NewTopicOptions
         command.Validators.Add(result =>
         {
             if (result.GetResult(_assignment) is not null
-                && (result.GetResult(_partitions) is { Implicit: false }
-                    || result.GetResult(_replicationFactor) is { Implicit: false }))
+                && (result.GetResult(_partitions) ?? result.GetResult(_replicationFactor)) is not null)
             {
                 result.AddError("--replica-assignment cannot be combined with --partitions or --replication-factor");
             }
@@ -54,7 +53,8 @@ internal sealed class NewTopicOptions
     }
 
     /// <summary>The topic that a command line asks for, still without its name.</summary>
-    public NewTopic In(ParseResult parsed) => new("", parsed.GetValue(_partitions), parsed.GetValue(_replicationFactor))
+    public NewTopic In(ParseResult parsed) => new(
+        "", parsed.GetValue(_partitions) ?? BrokersDefault, parsed.GetValue(_replicationFactor) ?? BrokersDefault)
     {
         Configs = parsed.GetValue(_configs)!.Select(text => KeyValueText.Parse(text, "--config")).ToDictionary(),
         Replicas = ReplicaAssignment.Parse(parsed.GetValue(_assignment)),
