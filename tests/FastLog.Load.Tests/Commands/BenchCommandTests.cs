@@ -46,6 +46,7 @@ public sealed class BenchCommandTests : IDisposable
         Assert.DoesNotContain("fair comparison", _said.ToString());
         await RunAsync(produce);
         Assert.Contains("Kafka by default does not.\nFor a fair comparison", _said.ToString());
+        await FailAsync($"{produce} --partitions 2", "has 1 partition, not 2: name another with --topic");
         await FailAsync($"{produce} --partitions 2", "To measure the topic as it is, give --partitions 1");
         await FailAsync($"{produce} --flush-messages 5", "not 5: name another with --topic");
         await FailAsync($"{produce} --flush-messages 5", $"run 'fastlog topic delete load -b {servers}'");

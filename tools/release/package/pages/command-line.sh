@@ -53,17 +53,29 @@ check_completion() {
   expect "man finds the user's pages" "$HOME/.local/*" env PATH="$HOME/.local/bin:$PATH" man -w fastlog
 }
 
+# Partition 1 of orders is on brokers 2 and 3, and the page drains broker 3.
+check_drain() {
+  local drain
+  drain=$(pick Cluster drain)
+  seq 1000 | quietly fastlog produce orders --partition 1
+  expect "a drain plans to move the replica" "*orders +( )1 +( )2,3 +( )2,1 *" bash -c "$drain"
+  quietly bash -c "$drain --execute"
+  expect "the replica has moved" "2,1" \
+    bash -c "fastlog topic describe orders --json | jq -r '.[0].partitions[1].replicas | join(\",\")'"
+  expect "records outlast the drain" "$(seq 1000)" fastlog consume orders
+  try Cluster uncordon
+}
+
 check_cluster() {
   local -x FASTLOG_BOOTSTRAP_SERVER
-  local create
   serve Cluster demo
   FASTLOG_BOOTSTRAP_SERVER=$(grep -oP 'connect to \K\S+' server.log)
-  # Once a topic has three replicas, the other two nodes cannot take them.
-  try Cluster drain
-  for create in replica-assignment replication-factor; do
-    try Topics "create.*--$create"
-    try Topics 'topic delete '
-  done
+  # This topic has two replicas. With three, the other two nodes could not take them.
+  try Topics 'create.*--replica-assignment'
+  check_drain
+  try Topics 'topic delete '
+  try Topics 'create.*--replication-factor'
+  try Topics 'topic delete '
   try Topics 'create.*--partitions|list|describe|add-partitions|alter|delete-records'
   try Cluster 'describe|health|events|quorum|elect|reassign|balance|cordon|features'
 }
