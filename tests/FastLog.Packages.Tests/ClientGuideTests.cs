@@ -4,7 +4,7 @@ using Xunit.Sdk;
 
 namespace FastLog.Packages.Tests;
 
-/// <summary>The code of docs/client.md, built outside the checkout from packages.</summary>
+/// <summary>The code of docs/client.md and docs/queues.md, built outside the checkout from packages.</summary>
 [Collection(nameof(PackageFeed))]
 public sealed class ClientGuideTests(PackageFeed feed)
 {
@@ -32,11 +32,11 @@ public sealed class ClientGuideTests(PackageFeed feed)
         project.Environment["Kafka__bootstrap_servers"] = broker.BootstrapServers;
 
         var output = await OutputUntilAsync(
-            project, "Shipping Order { Article = teapot, Quantity = 2 } to ada", "send orders", "process orders");
+            project, "Shipping Order { Article = teapot, Quantity = 2 } to ada", "send purchases", "process purchases");
 
         var spans = output.Split("Activity.TraceId:");
-        var send = Assert.Single(spans, span => span.Contains("send orders"));
-        var process = Assert.Single(spans, span => span.Contains("process orders"));
+        var send = Assert.Single(spans, span => span.Contains("send purchases"));
+        var process = Assert.Single(spans, span => span.Contains("process purchases"));
         Assert.Equal(Id(send, "^"), Id(process, "^"));
         Assert.Equal(Id(send, @"Activity\.SpanId:"), Id(process, @"Activity\.ParentSpanId:"));
 
@@ -45,6 +45,27 @@ public sealed class ClientGuideTests(PackageFeed feed)
         project.Environment["Kafka__auto_offset_reset"] = "none";
         var failure = await Assert.ThrowsAsync<TrueException>(() => project.DotnetAsync(project.AssemblyPath));
         Assert.Matches("(?s)exit code 1\n.*there is no offset reset", failure.Message);
+    }
+
+    [Fact]
+    public async Task The_queue_worker_gets_a_failed_job_again()
+    {
+        var project = feed.NewProject("Queue");
+        project.Set("OutputType", "Exe");
+        project.AddPackages("FastLog.Client");
+        project.Write("Program.cs", new GuidePage("docs/queues.md").Code("new ShareConsumer"));
+        await project.BuildAsync();
+        await using var broker = await EmbeddedBroker.StartAsync();
+        project.Environment["FASTLOG_BOOTSTRAP_SERVER"] = broker.BootstrapServers;
+        string[] expected =
+        [
+            "a.png, attempt 1: resized", "b.png, attempt 1: failed", "b.png, attempt 2: resized",
+            "c.png, attempt 1: resized",
+        ];
+
+        var output = await OutputUntilAsync(project, expected);
+
+        Assert.Equal(expected, output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Order());
     }
 
     [Fact]

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Packs FastLog.Client for .NET 8 and .NET 10, and runs the worker service of docs/client.md from those packages against
-# a broker: on the runtime of .NET 8, and as a native program, whose compiler must have no warning. Takes some minutes,
-# so it is not part of tools/test.sh. Needs gcc or clang, and a Release build of src/FastLog.Server.
+# Packs FastLog.Client for .NET 8 and .NET 10, and runs docs/examples/Worker from those packages against a broker:
+# on the runtime of .NET 8, and as a native program. Neither build may have a warning. Takes some minutes, so it is
+# not part of tools/test.sh. Needs gcc or clang, and a Release build of src/FastLog.Server.
 #
 #   client-check.sh [pack] [net8] [aot]     all three by default; packages go to artifacts/client-check/feed
 set -euo pipefail
@@ -19,14 +19,11 @@ pack() {
   done
 }
 
-block() { awk -v start='```'"$1" '$0 == start { on = 1; next } on && /^```/ { exit } on' docs/client.md; }
-
 # run_worker FRAMEWORK PROPERTY
 run_worker() {
   local folder=$scratch/$1 version package
   mkdir "$folder"
-  block csharp >"$folder/Program.cs"
-  block json >"$folder/appsettings.json"
+  cp docs/examples/Worker/{Program.cs,appsettings.json} "$folder"
   {
     echo "<Project Sdk=\"Microsoft.NET.Sdk.Worker\"><PropertyGroup><TargetFramework>$1</TargetFramework><$2>true</$2>"
     echo "<ImplicitUsings>enable</ImplicitUsings><InvariantGlobalization>true</InvariantGlobalization>"
@@ -34,18 +31,17 @@ run_worker() {
     echo "<RestoreAdditionalProjectSources>$out/feed</RestoreAdditionalProjectSources></PropertyGroup><ItemGroup>"
     # Rooted, so that the compiler also looks at what the worker does not call.
     echo '<TrimmerRootAssembly Include="FastLog.Client;FastLog.Client.Hosting" />'
-    for package in $(sed -n 's/^dotnet add package //p' docs/client.md); do
-      version=$(sed -n "s/.*\"$package\" Version=\"\[\(.*\)\]\".*/\1/p" Directory.Packages.props)
+    sed -n 's/^dotnet add package //p' docs/client.md | while read -r package _ version; do
       [ -n "$version" ] || version=$(basename "$out/feed/$package".[0-9]*.nupkg .nupkg | sed "s/^$package\.//")
       echo "<PackageReference Include=\"$package\" Version=\"$version\" />"
     done
     echo "</ItemGroup></Project>"
   } >"$folder/Worker.csproj"
-  dotnet publish "$folder" -v q --use-current-runtime -o "$folder/out"
+  dotnet publish "$folder" -v q -warnaserror --use-current-runtime -o "$folder/out"
   (cd "$folder/out" && Kafka__bootstrap_servers=$servers Kafka__Consumer__group_id=$1 exec ./Worker) >"$folder/log" &
   worker=$!
-  for _ in $(seq 600); do ! grep -q 'process orders' "$folder/log" && kill -0 "$worker" && sleep 0.1 || break; done
-  kill "$worker" && wait "$worker" && grep -q 'process orders' "$folder/log" && grep Shipping "$folder/log" ||
+  for _ in $(seq 600); do ! grep -q 'process purchases' "$folder/log" && kill -0 "$worker" && sleep 0.1 || break; done
+  kill "$worker" && wait "$worker" && grep -q 'process purchases' "$folder/log" && grep Shipping "$folder/log" ||
     { cat "$folder/log"; exit 1; }
   echo "$1 with $2 works: $(du -sh "$folder/out/Worker" | cut -f1) executable"
 }

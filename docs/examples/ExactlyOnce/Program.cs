@@ -22,6 +22,7 @@ await using var consumer = new Consumer(new ConsumerOptions
 // Finishes any transaction that a killed process of this name left open, before the committed offsets are read.
 await producer.InitTransactionsAsync();
 consumer.Subscribe(["orders"]);
+Console.WriteLine("waiting for orders");
 while (true)
 {
     using var orders = await consumer.ReadAsync();
@@ -36,6 +37,7 @@ while (true)
 
         await producer.SendOffsetsToTransactionAsync(consumer);
         await producer.CommitTransactionAsync();
+        Console.WriteLine($"invoiced partition {orders.Partition} up to offset {orders.NextOffset}");
     }
     catch (KafkaException e) when (e.RequiresAbort)
     {

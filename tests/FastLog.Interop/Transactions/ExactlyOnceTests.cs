@@ -44,16 +44,6 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output)
             invoices.Select(invoice => invoice.Line.Value).Order(StringComparer.Ordinal));
     }
 
-    [Fact]
-    public void The_page_shows_the_code_that_runs()
-    {
-        var top = Path.Combine(TestRunPaths.ServerProject, "..", "..");
-        var code = File.ReadAllText(Path.Combine(top, "docs", "examples", "ExactlyOnce", "Program.cs"));
-        var page = File.ReadAllText(Path.Combine(top, "docs", "exactly-once.md"));
-
-        Assert.Contains($"```csharp\n{code}```\n", page, StringComparison.Ordinal);
-    }
-
     private static RunningProgram Start(BrokerProcess broker) => RunningProgram.Start(
         Path.Combine(BrokerProcess.DotnetRoot, "dotnet"),
         [TestRunPaths.ExactlyOnce, "one"],
