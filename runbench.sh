@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Measures FastLog on this machine: builds broker and load generator, starts a broker on a fresh directory, runs the
 # scenarios, stops it, and adds a line to perf-reports/history.jsonl. With --cluster these are three brokers.
-# The report of a whole run replaces the one in perf-reports/suite (or groups, cluster, versus, headline); that of any
-# other run lies in artifacts/bench/report.
+# The report of a whole run replaces the one in perf-reports/suite (or groups, cluster, versus, headline,
+# applications); that of any other run lies in artifacts/bench/report.
 #
 #   ./runbench.sh [--cluster] [--quick] [--scenario NAME] [--peer NAME=HOST:PORT[,pid=N]...] ...
 #   ./runbench.sh --headline [--peer ...] [--peer-cluster ...] [--warmup-seconds-max N]
@@ -13,6 +13,8 @@
 #   ./runbench.sh --stand memory|delays|xfs|ext4 --versus ...    as root, on another file system: bench/stand/enter.sh
 #   ./runbench.sh --stand volume:MB_S:IOPS[:LATENCY_MS[:CHANNELS]] --versus ...    as root, with a volume for each node
 #   ./runbench.sh --stand volume:MB_S:IOPS:LATENCY_MS --paced ...       latency at fixed shares of that cap
+#   ./runbench.sh --stand volume:MB_S:IOPS:LATENCY_MS --applications [--distance-ms N] ...
+#                                                    a foreign client on three replicas with TLS, by default 2 ms apart
 #   ./runbench.sh --versus --earlier FASTLOG ...     in turns with another build of the executable
 #   ./runbench.sh --versus --publish NAME ...        warms each side until its code is compiled, runs for 60 s, and
 #                                                    keeps a report in perf-reports/versus-NAME; versus.svg shows all
@@ -48,6 +50,20 @@ case "${1:-}" in
     ;;
 esac
 
+# The stand makes the distance between nodes, and the runner only measures it.
+distance=() others=()
+[[ ${1:-} != --stand || " $* " != *" --applications "* ]] || distance=(--distance-ms 2)
+while [ $# -gt 0 ]; do
+  if [ "$1" != --distance-ms ]; then
+    others+=("$1") && shift
+  elif [ ${#distance[@]} -gt 0 ] && [ $# -gt 1 ]; then
+    distance=("$1" "$2") && shift 2
+  else
+    echo "runbench: --distance-ms needs a number, --stand and --applications" >&2 && exit 2
+  fi
+done
+set -- "${others[@]}"
+
 printf '== building\n' >&2
 publish bench/FastLog.LoadGen loadgen
 case " $* " in
@@ -57,7 +73,7 @@ esac
 
 enter=()
 if [ "${1:-}" = --stand ]; then
-  enter=(bench/stand/enter.sh "${2:-}")
+  enter=(bench/stand/enter.sh "${distance[@]}" "${2:-}")
   case "${2:-} ${3:-}" in
     volume:*" --tiered" | volume:*" --effects" | volume:*" --growth")
       echo "runbench: $3 keeps all nodes on one disk, so it cannot run on volumes" >&2 && exit 2 ;;

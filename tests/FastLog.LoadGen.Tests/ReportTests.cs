@@ -73,6 +73,8 @@ public sealed class ReportTests
     [InlineData("suite --versus", "kafka", "perf-reports/versus")]
     [InlineData("suite --versus", "other", "artifacts/bench/report")]
     [InlineData("suite --headline", "kafka, defaults", "perf-reports/headline")]
+    [InlineData("suite --applications", "kafka", "perf-reports/applications")]
+    [InlineData("suite --applications", Own, "artifacts/bench/report")]
     [InlineData("suite --headline --seconds 5", "kafka, defaults", "artifacts/bench/report")]
     [InlineData("suite --versus --publish plain usual", Own, "perf-reports/versus-plain")]
     [InlineData("suite --versus --publish plain --records-scale 0.5", Own, "artifacts/bench/versus-plain")]

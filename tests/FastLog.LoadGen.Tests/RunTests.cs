@@ -33,6 +33,8 @@ public sealed class RunTests
     [InlineData("Kafka=localhost:9092,pid=99999999999")]
     [InlineData("Kafka=localhost:9092,cpu=1")]
     [InlineData("Kafka=localhost:9092,pid=1,pid=x")]
+    [InlineData("Kafka=localhost:9092,ca=")]
+    [InlineData("Kafka=localhost:9092,ca=ca.pem,pid=1")]
     [InlineData("a/b=localhost:9092")]
     [InlineData("fastlog=localhost:9092")]
     public void What_is_no_peer_is_refused(string text) => Assert.Throws<FormatException>(() => PeerOption.Parse(text));

@@ -16,7 +16,11 @@ public sealed class ScenarioTableTests
     [Fact]
     public void Names_are_different_and_can_be_typed()
     {
-        Scenario[] all = [.. OneNodeScenarios.All, .. ClusterScenarios.All, .. VersusScenarios.All.SkipLast(4)];
+        Scenario[] all =
+        [
+            .. OneNodeScenarios.All, .. ClusterScenarios.All, .. VersusScenarios.All.SkipLast(4),
+            .. ApplicationScenarios.All,
+        ];
         Assert.Equal(all.Length, all.Select(scenario => scenario.Name).Distinct().Count());
         Assert.All(all, scenario => Assert.Matches("^[a-z0-9-]{3,24}$", scenario.Name));
         Assert.All(all, scenario => Assert.Matches("^[^\n]{10,90}$", scenario.Title));
@@ -149,7 +153,7 @@ public sealed class ScenarioTableTests
     {
         var generator = LoadCommands.Bench();
         var loads = Suite.Tracked.SelectMany(suite => suite.Scenarios)
-            .Where(scenario => scenario.Load.Type is not (LoadType.None or LoadType.Trickle));
+            .Where(scenario => scenario.Load.Type is not (LoadType.None or LoadType.Trickle or LoadType.Application));
 
         Assert.All(loads.Select(scenario => Order(scenario.Name) with { Duration = Extent.Quick.ReplayTime }), order =>
         {

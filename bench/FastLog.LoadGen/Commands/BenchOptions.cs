@@ -94,7 +94,8 @@ internal sealed class BenchOptions
 
     private static Extent ExtentOf(ParseResult parsed, Suite suite)
     {
-        var usual = parsed.GetValue<bool>("--quick") ? Extent.Quick : Extent.Full with { RunsCount = suite.RunsCount };
+        var isQuick = parsed.GetValue<bool>("--quick");
+        var usual = isQuick ? Extent.Quick : Extent.Full with { RunsCount = suite.RunsCount };
         var (name, warmup) = (parsed.GetValue<string>("--publish"), parsed.GetValue<int?>("--warmup-seconds-max"));
         var extent = usual with
         {
@@ -102,7 +103,7 @@ internal sealed class BenchOptions
             RecordsScale = parsed.GetValue<double?>("--records-scale") ?? usual.RecordsScale,
             RunSeconds = parsed.GetValue<int?>("--seconds") ?? (suite == Suite.Paced ? Extent.ThoroughSeconds : null),
             PublishedName = name,
-            IsThorough = name is not null || suite == Suite.Headline,
+            IsThorough = name is not null || suite == Suite.Headline || (suite == Suite.Applications && !isQuick),
             WarmupSecondsMax = warmup ?? usual.WarmupSecondsMax,
         };
         var scaleMax = suite == Suite.Growth ? 10 : 1000;
@@ -111,7 +112,7 @@ internal sealed class BenchOptions
         Require(extent.RecordsScale > 0 && extent.RecordsScale <= scaleMax,
             $"--records-scale (--scale) must be above 0 and at most {scaleMax}");
         Require(warmup is null || (warmup > 0 && extent.IsThorough),
-            "--warmup-seconds-max must be at least 1, and needs --publish or --headline");
+            "--warmup-seconds-max must be at least 1, and needs --publish, --headline, or --applications without --quick");
         Require(name is not "" && name?.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '-') != false,
             "--publish takes a name of letters, digits and hyphens");
         return extent;
@@ -122,6 +123,13 @@ internal sealed class BenchOptions
         var started = plan.EarlierServer is null ? plan.PeerServers : [.. plan.PeerServers, Target.EarlierName];
         var peers = plan.Peers.Concat(plan.PeerClusters).Concat(plan.PeerQueues).Select(peer => peer.Name);
         Require(!peers.Intersect(started, StringComparer.OrdinalIgnoreCase).Any(), "two peers have the same name");
+        var caFiles = plan.Peers.Concat(plan.PeerClusters).Concat(plan.PeerQueues).Select(peer => peer.CaFile);
+        foreach (var file in caFiles.OfType<string>())
+        {
+            Require(plan.Suite == Suite.Applications, "a peer's ca=FILE needs --applications: other loads have no TLS");
+            Require(File.Exists(file), $"there is no {file}, which a peer names as its ca");
+        }
+
         Require(plan.DataFolders.Count is 1 or 3, "give --node-dir twice: for the second node and for the third");
         Require(plan.Pace.LateConsumersCount is > 0 and <= 32, "--late-consumers must be 1 to 32");
         Require(plan.MoveGigabytes > 0, "--move-gigabytes must be above 0");
@@ -176,6 +184,9 @@ internal sealed class BenchOptions
         Add<bool>("--headline", "Measure records of 100 bytes a second on one node and on three, warm and for 60 s. A "
             + "peer runs with its defaults and with flush.messages=1. Start Kafka with "
             + "log.segment.delete.delay.ms=100, or each run waits a minute for its files to go.", In(Suite.Headline));
+        Add<bool>("--applications", "Measure applications on Confluent.Kafka with its defaults, on three replicas with "
+            + "TLS, warm and for 60 s. On a --stand, the nodes are 2 ms apart, or --distance-ms N.",
+            In(Suite.Applications));
     }
 
     private void AddExtent()
@@ -187,8 +198,9 @@ internal sealed class BenchOptions
             one => !IsPaced(one)).Aliases.Add("--scale");
         Add<int?>("--seconds N", "How long a timed load is measured. Default: 60, or 10 with --versus alone.",
             one => one.Load.IsTimed || IsPaced(one));
-        Add<int?>("--warmup-seconds-max N", "With --publish or --headline: end each broker's warm-up for a timed load "
-            + "after this time. The report says if it was not level. Default: 600.", one => one.Load.WarmsUpByItself);
+        Add<int?>("--warmup-seconds-max N", "With --publish, --headline or --applications: end each broker's warm-up "
+            + "for a timed load after this time. The report says if it was not level. Default: 600.",
+            one => one.Load.WarmsUpByItself);
         Add<int?>("--cap MB_S", "What the disk of a paced load carries. Default: the cap of the stand.", IsPaced);
         Add<int[]>("--percent N", "Offer this share of the cap; may be repeated. Default: 40, and 8 to 100 for rates.",
             IsPaced);
@@ -208,8 +220,8 @@ internal sealed class BenchOptions
     {
         Add("--server PROGRAM", "The executable of the broker.", usual: "artifacts/bench/server/fastlog")
             .Aliases.Add("--fastlog");
-        Add<string[]>("--override KEY=VALUE", "A setting of FastLog under a paced load or the headline; may be "
-            + "repeated.", In(Suite.Paced, Suite.Headline));
+        Add<string[]>("--override KEY=VALUE", "A setting of FastLog under a paced load, the headline or an "
+            + "application; may be repeated.", In(Suite.Paced, Suite.Headline, Suite.Applications));
         Add("--data-dir FOLDER", "Keep the logs in a fresh folder below this one.", usual: "artifacts/bench")
             .Aliases.Add("--dir");
         Add<string[]>("--node-dir FOLDER", "Like --data-dir, for the second node on a disk of its own; repeat it for "
@@ -227,7 +239,8 @@ internal sealed class BenchOptions
         Add<string[]>($"--peer {PeerForm}", "A running broker of the Kafka protocol, which takes turns with a single "
             + "node; may be repeated. With a pid, what it uses is read from /proc.",
             one => one.TakesPeers && (one.Cluster.NodesCount == 1 || In(Suite.Cluster)(one)));
-        Add<string[]>($"--peer-cluster {PeerForm}", "Like --peer, for the scenarios of three nodes.",
+        Add<string[]>($"--peer-cluster {PeerForm}", "Like --peer, for the scenarios of three nodes. With "
+            + "--applications, a final ,ca=FILE names the PEM file that clients trust, and turns TLS on.",
             one => one.TakesPeers && one.Cluster.NodesCount > 1);
         Add<string[]>("--peer-queue KIND=HOST:PORT[,pid=N]", "Like --peer, for queue-*. KIND is redis (a stream; it "
             + "needs appendfsync always), rabbitmq (a quorum queue), rabbitmq-classic or nats.",

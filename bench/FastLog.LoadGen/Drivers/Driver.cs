@@ -14,6 +14,9 @@ internal enum Driver
 
     /// <summary>The client library of a server's maker.</summary>
     Library,
+
+    /// <summary>An application on Confluent.Kafka.</summary>
+    Confluent,
 }
 
 internal static class DriverNames

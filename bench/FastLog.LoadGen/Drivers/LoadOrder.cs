@@ -39,7 +39,8 @@ internal sealed record LoadOrder(Scenario Scenario, Target Target, Driver Driver
     {
         // Beside Kafka only the driver that judges runs. Other protocols are held against our generator.
         var needsOwn = plan.Suite != Suite.Versus || targets.Any(target => target.ForeignLoad is not null);
-        Driver[] drivers = !scenario.Load.IsForRdkafka || plan.RdkafkaProgram is null ? [Driver.Own]
+        Driver[] drivers = scenario.Load.Type == LoadType.Application ? [Driver.Confluent]
+            : !scenario.Load.IsForRdkafka || plan.RdkafkaProgram is null ? [Driver.Own]
             : needsOwn ? [Driver.Own, Driver.Rdkafka]
             : [Driver.Rdkafka];
         return from driver in drivers

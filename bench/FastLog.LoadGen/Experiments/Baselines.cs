@@ -30,7 +30,8 @@ internal static class Baselines
     public static Task CeilingAsync(Trial trial)
     {
         const string Singly = " --linger-ms 0 --batch-records-max 1 --in-flight-max 64 --idempotent false";
-        return trial.InTurnsAsync([Of("full batches", 10_000_000, ""), Of("one record a request", 300_000, Singly)]);
+        return trial.InTurnsAsync(
+            [Of(Ceiling.BatchesName, 10_000_000, ""), Of("one record a request", 300_000, Singly)]);
 
         Case Of(string name, long fullCount, string options)
         {

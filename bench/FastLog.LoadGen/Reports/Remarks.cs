@@ -9,7 +9,6 @@ namespace FastLog.LoadGen.Reports;
 internal static class Remarks
 {
     private const double CompleteShareMin = 0.98;
-    private const double SaturatedShareMin = 0.9;
     private const double SpreadMax = 0.2;
 
     // The kernel's own threads, which write pages back, take less than this.
@@ -20,6 +19,10 @@ internal static class Remarks
         scenario.Load is { HasRecords: true, IsReading: false } && row.Middle?.TopicFlushMessages is { } told
             ? told == "1" ? "yes" : "no"
             : "";
+
+    /// <summary>The same as words that follow a broker's name.</summary>
+    public static string Synced(Scenario scenario, CaseResult row) =>
+        Syncs(scenario, row) switch { "yes" => ", synced", "no" => ", not synced", _ => "" };
 
     public static bool MissedItsRate(CaseResult row) =>
         row[MegabytesPerSecond] < CompleteShareMin * row[OfferedMegabytesPerSecond];
@@ -63,12 +66,11 @@ internal static class Remarks
             + (own[OthersCpuShare] is >= DisturbedShareMin and var share ? $"; others took {share:P0} of a core" : "");
     }
 
-    // The disk counts by its rate, because one small request at a time also keeps it busy.
-    private static string? LimitOf(CaseResult row) => (row[DeviceShare], row[CoresShare]) switch
+    private static string? LimitOf(CaseResult row) => row.Saturated switch
     {
-        ( >= SaturatedShareMin, >= SaturatedShareMin) => "disk and cores",
-        ( >= SaturatedShareMin, _) => "disk",
-        (_, >= SaturatedShareMin) => "cores",
+        Saturated.Disk | Saturated.Cores => "disk and cores",
+        Saturated.Disk => "disk",
+        Saturated.Cores => "cores",
         _ => null,
     };
 }

@@ -6,21 +6,12 @@ namespace FastLog.LoadGen.Reports;
 /// <summary>The report of any scenarios. A terminal gets its summary, and report.md all of it.</summary>
 internal sealed class Report(BenchResult whole)
 {
-    public string Summary() => Paragraphs(
-    [
-        Circumstances(),
-        Bullets(whole.Results.Select(result => $"`{result.Scenario.Name}`: {result.Scenario.Title}")),
-        .. whole.Rows.GroupBy(row => row.Scenario.Figures).Select(rows => FigureTable(rows, rows.Key)),
-        RatioTable(),
-        GoalTable(),
-        Bullets(whole.Results.Select(result => Remarks.OnLimit(result, whole))),
-        Bullets(whole.Results.Select(one => one.Failure is null ? null : $"{one.Scenario.Name} FAILED: {one.Failure}")),
-    ]);
+    public string Summary() => Paragraphs([Findings(), ApplicationTable.Of(whole)]);
 
     public string Page(IEnumerable<string> chartFiles) => Paragraphs(
     [
         $"# Benchmark of {whole.Date.UtcDateTime:yyyy-MM-dd HH:mm} UTC",
-        Summary().TrimEnd(),
+        Findings(),
         .. chartFiles.Select(file => $"![{Path.GetFileNameWithoutExtension(file)}]({file})"),
         Section("Limits of the machine, measured in the same run", LimitTable()),
         Section($"For comparison\n\n{ReportTexts.RecordedKafka}", Bullets(whole.Results.Select(
@@ -28,6 +19,7 @@ internal sealed class Report(BenchResult whole)
         Section("How to read it", ReportTexts.HowToRead([.. whole.Results.Select(result => result.Scenario.Load)])),
         Section("Commands", Commands() is { Length: > 0 } lines ? $"```sh\n{lines}\n```" : ""),
         "All runs are in `results.json`. What the programs printed is in `raw/`, which git ignores.",
+        Section("Applications in short", ApplicationTable.Of(whole)),
     ]);
 
     private static string Paragraphs(string[] parts) => string.Join("\n\n", parts.Where(part => part != "")) + "\n";
@@ -36,6 +28,17 @@ internal sealed class Report(BenchResult whole)
 
     private static string Bullets(IEnumerable<string?> lines) =>
         string.Join('\n', lines.OfType<string>().Select(line => $"- {line}"));
+
+    private string Findings() => Paragraphs(
+    [
+        Circumstances(),
+        Bullets(whole.Results.Select(result => $"`{result.Scenario.Name}`: {result.Scenario.Title}")),
+        .. whole.Rows.GroupBy(row => row.Scenario.Figures).Select(rows => FigureTable(rows, rows.Key)),
+        RatioTable(),
+        GoalTable(),
+        Bullets(whole.Results.Select(result => Remarks.OnLimit(result, whole))),
+        Bullets(whole.Results.Select(one => one.Failure is null ? null : $"{one.Scenario.Name} FAILED: {one.Failure}")),
+    ]).TrimEnd();
 
     private string Circumstances()
     {

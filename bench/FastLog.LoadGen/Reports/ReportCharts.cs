@@ -65,8 +65,7 @@ internal sealed class ReportCharts(BenchResult whole, IReadOnlyList<string> hist
     ];
 
     private Bar BarOf(Scenario scenario, CaseResult row, Figure figure) => new(
-        row.Driver.Label(row.Target)
-            + Remarks.Syncs(scenario, row) switch { "yes" => ", synced", "no" => ", not synced", _ => "" },
+        row.Driver.Label(row.Target) + Remarks.Synced(scenario, row),
         row[figure]!.Value,
         string.Join(", ", Remarks.On(scenario, row, whole.Extent).Prepend(figure.Show(row[figure]))),
         row.IsOwn ? OwnColour : PeerColour);

@@ -72,7 +72,7 @@ internal static class ReportFolder
         var isFullSize = whole.Extent is { RecordsScale: >= 1, RunSeconds: null or >= Extent.ThoroughSeconds };
         var isFull = isFullSize && whole.Extent.RunsCount >= Extent.Full.RunsCount
             && whole.Results.All(result => result.Failure is null);
-        var lacksKafka = (suite == Suite.Versus || suite == Suite.Headline)
+        var lacksKafka = (suite == Suite.Versus || suite == Suite.Headline || suite == Suite.Applications)
             && !whole.Rows.Any(row => row.Case.Target.StartsWith(Target.KafkaName, StringComparison.OrdinalIgnoreCase));
         var (name, isKept) =
             whole.HasEndedEarly ? (Unfinished, false)

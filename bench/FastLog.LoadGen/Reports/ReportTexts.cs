@@ -24,6 +24,21 @@ internal static class ReportTexts
           schedule too. The others wait for each answer, time only that wait, and never make up for lost time.
         """;
 
+    private const string OfApplications =
+        """
+        - One producer and one consumer of Confluent.Kafka run in the harness. They are told only where to connect, whom
+          to trust, their group or transactional id, and to begin at the earliest offset. So the producer has acks=all
+          and lingers for 5 ms, and is idempotent only with transactions. Topics have `min.insync.replicas=2`.
+        - `p50` and `p99` run from when a record was due to its acknowledgement, or from the begin of a transaction to
+          its commit. `read p50` and `read p99` end when the consumer has the record. At full speed, all of them are
+          mostly the wait in the client's own queue.
+        - `read/s` counts the same records until the consumer had the last one. A run fails if it does not get them all.
+        - `syncs` says whether the broker syncs before it acknowledges, by the topic's `flush.messages`. `disk used` is
+          what the devices wrote, as a share of their sustained rate.
+        - `load CPUs` is what the clients kept busy. Where the cores are full, they share the limit with the brokers.
+        - `spread` is the range of the runs as a share of their median: of records a second, and at a fixed rate of p99.
+        """;
+
     private const string OfAllLoads =
         """
         - Bytes are those of the records' values; 1 MB is 10^6, 1 GB 10^9. Every figure is the median of its own over
@@ -79,7 +94,8 @@ internal static class ReportTexts
         """;
 
     public static string HowToRead(LoadShape[] loads) =>
-        loads.Any(load => load.IsTimed) ? $"{OfAllLoads}\n{OfTimedLoads}"
+        loads.Any(load => load.Type == LoadType.Application) ? OfApplications
+        : loads.Any(load => load.IsTimed) ? $"{OfAllLoads}\n{OfTimedLoads}"
         : loads.Any(load => load.Type == LoadType.Paced) ? OfPacedLoads
         : loads.Any(load => load.Type != LoadType.None) ? OfAllLoads
         : "";

@@ -30,6 +30,9 @@ internal sealed record BenchResult(string Command, Extent Extent, IReadOnlyList<
     /// <summary>How many such disks the nodes of a cluster had together.</summary>
     public int DisksCount { get; init; } = 1;
 
+    /// <summary>Between nodes in zones, as it was measured; null when no scenario has zones.</summary>
+    public double? NodesRoundTripMs { get; init; }
+
     /// <summary>Whether Ctrl-C or a failure left some of the runs undone.</summary>
     public bool HasEndedEarly { get; init; }
 
@@ -40,6 +43,10 @@ internal sealed record BenchResult(string Command, Extent Extent, IReadOnlyList<
         [.. from result in Results from goal in result.Scenario.Goals select Verdict.Of(goal, result, Results)];
 
     public IReadOnlyList<Ratio> Ratios => [.. Results.SelectMany(Ratio.OfAll)];
+
+    public IReadOnlyList<VersusSummary> Versus => [.. VersusSummary.OfAll(Results)];
+
+    public IReadOnlyList<Ceiling> Ceilings => [.. Ceiling.OfAll(Rows)];
 
     [JsonIgnore]
     public IEnumerable<ResultRow> Rows =>

@@ -6,6 +6,8 @@ internal static class KnownFigures
     public static readonly Figure Seconds = new("seconds");
     public static readonly Figure RecordsPerSecond = new("records/s", "N0", IsMoreBetter: true);
     public static readonly Figure RequestsPerSecond = new("requests/s", "N0", IsMoreBetter: true);
+    public static readonly Figure TransactionsPerSecond = new("transactions/s", "N1", IsMoreBetter: true);
+    public static readonly Figure ReadRecordsPerSecond = new("read/s", "N0", IsMoreBetter: true);
     public static readonly Figure MegabytesPerSecond = new("MB/s", "N1", IsMoreBetter: true);
     public static readonly Figure SyncedMegabytesPerSecond = new("MB/s with sync", "N1", IsMoreBetter: true);
     public static readonly Figure OfferedMegabytesPerSecond = new("offered MB/s", "0.##");
@@ -14,6 +16,8 @@ internal static class KnownFigures
     public static readonly Figure P50Ms = new("p50 ms");
     public static readonly Figure P99Ms = new("p99 ms");
     public static readonly Figure MaxMs = new("max ms");
+    public static readonly Figure ReadP50Ms = new("read p50 ms");
+    public static readonly Figure ReadP99Ms = new("read p99 ms");
     public static readonly Figure StartSeconds = new("s to first ack");
     public static readonly Figure LedAgainSeconds = new("s until led again");
     public static readonly Figure FailedRequests = new("failed requests", "N0");

@@ -29,6 +29,8 @@ internal sealed record ScenarioResult(Scenario Scenario)
 /// <summary>A row of the table: all runs against one broker by one driver, or of one case of an experiment.</summary>
 internal sealed record CaseResult(string Target, Driver Driver = Driver.Own)
 {
+    private const double SaturatedShareMin = 0.9;
+
     public List<Sample> Runs { get; init; } = [];
 
     /// <summary>Null unless the warm-up waited for level figures.</summary>
@@ -42,6 +44,11 @@ internal sealed record CaseResult(string Target, Driver Driver = Driver.Own)
 
     [JsonIgnore]
     public bool IsOwn => Target == Targets.Target.OwnName;
+
+    /// <summary>The disk counts by its rate, because one small request at a time also keeps it busy.</summary>
+    [JsonIgnore]
+    public Saturated Saturated => (this[DeviceShare] >= SaturatedShareMin ? Saturated.Disk : Saturated.Neither)
+        | (this[CoresShare] >= SaturatedShareMin ? Saturated.Cores : Saturated.Neither);
 
     /// <summary>The run of the median rate, or the faster of the middle two.</summary>
     [JsonIgnore]

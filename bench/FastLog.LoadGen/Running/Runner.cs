@@ -3,6 +3,7 @@ using FastLog.LoadGen.Peers;
 using FastLog.LoadGen.Reports;
 using FastLog.LoadGen.Results;
 using FastLog.LoadGen.Scenarios;
+using FastLog.LoadGen.Targets;
 
 namespace FastLog.LoadGen.Running;
 
@@ -20,9 +21,9 @@ internal sealed class Runner(Workbench bench)
         var whole = await SurveyAsync();
         try
         {
-            foreach (var stage in _plan.Scenarios.GroupBy(scenario => scenario.Cluster.NodesCount))
+            foreach (var stage in _plan.Scenarios.GroupBy(one => (one.Cluster.NodesCount, one.Cluster.HasZones)))
             {
-                await RunStageAsync(stage.Key, [.. stage]);
+                await RunStageAsync(stage.Key.NodesCount, stage.Key.HasZones, [.. stage]);
             }
 
             if (bench.Disk.GivenUpCount is > 0 and var count)
@@ -98,6 +99,17 @@ internal sealed class Runner(Workbench bench)
             bench.Progress.Note($"These scenarios run without --earlier: {alone}.");
         }
 
+        if (_plan.Scenarios.Any(scenario => scenario.Cluster.HasZones))
+        {
+            whole = whole with { NodesRoundTripMs = Zones.MeasureRoundTripMs() };
+            bench.Progress.Note($"A round trip between FastLog's nodes takes {whole.NodesRoundTripMs:0.00} ms. Clients "
+                + "have no such distance.");
+            foreach (var peer in _plan.PeerClusters)
+            {
+                bench.Progress.Note(ApplicationTable.NoteOn(peer));
+            }
+        }
+
         if (_plan.Scenarios.Any(scenario => scenario.Load.WritesForATime))
         {
             bench.Progress.Say("the disk's sustained rate");
@@ -109,9 +121,9 @@ internal sealed class Runner(Workbench bench)
         return whole with { DiskMegabytesPerSecond = bench.DiskMegabytesPerSecond };
     }
 
-    private async Task RunStageAsync(int nodesCount, Scenario[] scenarios)
+    private async Task RunStageAsync(int nodesCount, bool hasZones, Scenario[] scenarios)
     {
-        await using var stage = new Stage(bench, nodesCount);
+        await using var stage = new Stage(bench, nodesCount, hasZones);
         if (nodesCount > 0)
         {
             await stage.StartAsync();

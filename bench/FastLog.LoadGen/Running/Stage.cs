@@ -1,4 +1,5 @@
 using FastLog.LoadGen.Drivers;
+using FastLog.LoadGen.Drivers.Applications;
 using FastLog.LoadGen.Drivers.Faults;
 using FastLog.LoadGen.Drivers.Paced;
 using FastLog.LoadGen.Peers;
@@ -9,7 +10,7 @@ using FastLog.LoadGen.Targets;
 namespace FastLog.LoadGen.Running;
 
 /// <summary>The brokers that all scenarios of one size of cluster share, and the way to load them.</summary>
-internal sealed class Stage(Workbench bench, int nodesCount) : IAsyncDisposable
+internal sealed class Stage(Workbench bench, int nodesCount, bool hasZones = false) : IAsyncDisposable
 {
     private readonly ServerNodes? _earlier = bench.Plan.EarlierServer is { } server
         ? bench.NewNodes($"{Target.EarlierName}-{nodesCount}n", server, nodesCount)
@@ -39,8 +40,14 @@ internal sealed class Stage(Workbench bench, int nodesCount) : IAsyncDisposable
             await Servers.StartAsync(kind, bench.Cancellation);
         }
 
-        await Nodes.StartAsync(bench.Plan.Settings);
-        await (_earlier?.StartAsync(bench.Plan.Settings) ?? Task.CompletedTask);
+        var keys = hasZones
+            ? await DevelopmentKeys.MakeAsync(bench.Plan.Server, bench.Folders[0].Below("keys"), bench.Cancellation)
+            : null;
+        foreach (var nodes in new[] { Nodes, _earlier }.OfType<ServerNodes>())
+        {
+            nodes.ZoneKeys = keys;
+            await nodes.StartAsync(bench.Plan.Settings);
+        }
     }
 
     /// <summary>Runs a load once, on a topic that is there.</summary>
@@ -49,6 +56,7 @@ internal sealed class Stage(Workbench bench, int nodesCount) : IAsyncDisposable
         (Driver.Rdkafka, _) => RdkafkaDriver.RunAsync(order, bench),
         (Driver.RedisBenchmark, _) => RedisBenchmarkDriver.RunAsync(order, bench),
         (Driver.Library, _) => LibraryDriver.RunAsync(order, bench.Cancellation),
+        (Driver.Confluent, _) => ApplicationDriver.RunAsync(order, bench.Cancellation),
         (_, LoadType.Paced) => new PacedDriver(order, bench).RunAsync(),
         (_, LoadType.Trickle) => new FaultDriver(order, bench, Nodes).RunAsync(),
         _ => OwnDriver.RunAsync(order, bench),

@@ -30,15 +30,15 @@ internal sealed class WarmUp(Stage stage)
     public async Task<WarmupSummary?> ForAsync(LoadOrder order)
     {
         var round = order with { Run = 0, Duration = _plan.Extent.ReplayWarmupTime };
-        if (order.Driver != Driver.Own)
-        {
-            await RunAsync(round with { RecordsCount = Math.Max(1, order.WarmupRecordsCount) });
-        }
-        else if (order.Load.WarmsUpByItself)
+        if (order.Load.WarmsUpByItself)
         {
             // Each case of a peer warms up by itself, because one that syncs runs other code.
             var isLevelled = _levelledByName.ContainsKey(order.Target.Name);
             await (_plan.Extent.IsThorough && !isLevelled ? UntilLevelAsync(round) : RunAsync(round));
+        }
+        else if (order.Driver != Driver.Own)
+        {
+            await RunAsync(round with { RecordsCount = Math.Max(1, order.WarmupRecordsCount) });
         }
 
         return _levelledByName.GetValueOrDefault(order.Target.Name);
@@ -49,7 +49,7 @@ internal sealed class WarmUp(Stage stage)
         var cluster = new ClusterShape(scenario.Cluster.NodesCount);
         return scenario.Load switch
         {
-            { Type: LoadType.None or LoadType.Trickle } => [],
+            { Type: LoadType.None or LoadType.Trickle or LoadType.Application } => [],
             { WarmsUpByItself: true } when _plan.Extent.IsThorough => [],
             { Type: LoadType.Paced } => brokers.Where(_ => _plan.Pace.Warmup > TimeSpan.Zero).Select(AtTheCap),
             { Type: LoadType.Queue } => QueueRuns.Targets(brokers[0], [])
@@ -122,8 +122,8 @@ internal sealed class WarmUp(Stage stage)
                 var sample = await stage.DriveAsync(onTopic);
                 compilerShares.Add(compilers.ReadShare());
                 values.Add(sample[figure] ?? double.NaN);
-                seconds += sample.Result!.Measured.Seconds;
-                recordsCount += sample.Result.RecordsCount + round.Load.WarmupRecordsCount;
+                seconds += sample[Seconds] ?? 0;
+                recordsCount += (long)(sample[RecordsPerSecond] * sample[Seconds] ?? 0) + round.Load.WarmupRecordsCount;
             }
 
             return recordsCount;

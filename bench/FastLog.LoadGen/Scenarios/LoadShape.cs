@@ -35,6 +35,9 @@ internal enum LoadType
 
     /// <summary>A few records from a producer that retries, while nodes end.</summary>
     Trickle,
+
+    /// <summary>A producer and a consumer of a foreign client, with its defaults.</summary>
+    Application,
 }
 
 /// <summary>When peers sync.</summary>
@@ -107,6 +110,12 @@ internal sealed record LoadShape(LoadType Type, long RecordsCount = 0)
 
     /// <summary>Records a second of an open loop; null for a closed one.</summary>
     public int? Rate { get; init; }
+
+    /// <summary>Whether an application waits for the answer to each record.</summary>
+    public bool IsWaiting { get; init; }
+
+    /// <summary>Records in each transaction of an application; null without transactions.</summary>
+    public int? TransactionRecordsCount { get; init; }
 
     /// <summary>MB/s of a paced load.</summary>
     public double? Offered { get; init; }

@@ -1,5 +1,6 @@
 using FastLog.Load.Pacing;
 using FastLog.LoadGen.Experiments;
+using FastLog.LoadGen.Results;
 using static FastLog.LoadGen.Results.KnownFigures;
 
 namespace FastLog.LoadGen.Scenarios;
@@ -125,7 +126,7 @@ internal static class OneNodeScenarios
             Goals = [new(StartSeconds, 0.4)],
             KafkaFigures = "about 6 s",
         },
-        new("ceiling", "our generator against a sink that only acknowledges, 100 B", Baselines.CeilingAsync)
+        new(Ceiling.ScenarioName, "our generator against a sink that only acknowledges, 100 B", Baselines.CeilingAsync)
         {
             Figures = [RecordsPerSecond, MegabytesPerSecond, GeneratorCpuSecondsPerGigabyte],
         },

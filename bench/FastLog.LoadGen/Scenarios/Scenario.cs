@@ -37,6 +37,10 @@ internal sealed record Scenario(string Name, string Title, LoadShape Load)
     /// <summary>What Apache Kafka did in an earlier run, in words. It decides no goal.</summary>
     public string? KafkaFigures { get; init; }
 
+    /// <summary>The same as a number, where it is a single speed.</summary>
+    [JsonIgnore]
+    public RecordedFigure? KafkaRecorded { get; init; }
+
     /// <summary>Hands the runner cases of its own, in place of one for each broker.</summary>
     [JsonIgnore]
     public Func<Trial, Task>? Script { get; init; }
@@ -51,8 +55,18 @@ internal sealed record Scenario(string Name, string Title, LoadShape Load)
         Cluster is { NodesCount: > 0, Guard: Guard.None } && Load.Type is not (LoadType.Queue or LoadType.Trickle);
 }
 
+/// <summary>A figure of another run.</summary>
+internal sealed record RecordedFigure(Figure Kind, double Value)
+{
+    public override string ToString() => $"{Value:N0} {Kind.Name}";
+}
+
 /// <summary>Each node has a replica of every partition. Of three, two must be in sync.</summary>
-internal sealed record ClusterShape(int NodesCount, Guard Guard = Guard.None);
+internal sealed record ClusterShape(int NodesCount, Guard Guard = Guard.None)
+{
+    /// <summary>Whether all connections have TLS, and those between nodes cross the stand's distance.</summary>
+    public bool HasZones { get; init; }
+}
 
 /// <summary>A protection that costs something. A broker with it takes turns with one without.</summary>
 internal enum Guard

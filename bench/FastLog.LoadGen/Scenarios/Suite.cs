@@ -17,6 +17,8 @@ internal sealed record Suite(string Name, IReadOnlyList<Scenario> Scenarios, int
 
     public static Suite Headline { get; } = new("headline", ProductionScenarios.Headline);
 
+    public static Suite Applications { get; } = new("applications", ApplicationScenarios.All);
+
     public static Suite Paced { get; } = new("paced", PacedScenarios.All, RunsCount: 1);
 
     public static Suite Effects { get; } = new(
@@ -30,7 +32,7 @@ internal sealed record Suite(string Name, IReadOnlyList<Scenario> Scenarios, int
     public static Suite Growth { get; } = new("growth", Dimension.All, RunsCount: 1);
 
     /// <summary>Those whose runs go into the history.</summary>
-    public static IReadOnlyList<Suite> Tracked { get; } = [OneNode, Cluster, Versus, Headline];
+    public static IReadOnlyList<Suite> Tracked { get; } = [OneNode, Cluster, Versus, Headline, Applications];
 
     /// <summary>The scenarios that match a pattern; all when there is none.</summary>
     /// <exception cref="FormatException">A pattern matches nothing.</exception>

@@ -42,18 +42,18 @@ internal static class VersusScenarios
             Defaults(64, Spread16KB with { BatchRecords = 125, RecordSizeBytes = 1000 }),
             [new(DiskShare, 0.95), Cpu(1.0)]),
         Row("replay-1000p-1k", "1,000 partitions, 1 KB batches, defaults",
-            Defaults(1000, Spread1KB), [Faster(2), new(P99Ms, 100)], kafka: "46 MB/s"),
+            Defaults(1000, Spread1KB), [Faster(2), new(P99Ms, 100)], kafka: new(MegabytesPerSecond, 46)),
         Row("replay-16p-zstd", "16 partitions, zstd, defaults",
-            Defaults(16, Zstd), [Faster(2)], kafka: "2.2 M records/s"),
+            Defaults(16, Zstd), [Faster(2)], kafka: new(RecordsPerSecond, 2_200_000)),
         Row("replay-200c-single", "200 connections, one record each, defaults",
             Defaults(16, new() { BatchRecords = 1, ConnectionsCount = 200, InFlightMax = 1 }),
-            [Faster(3), new(BrokerCpuMicrosecondsPerRequest, 15)], kafka: "23,000 requests/s"),
+            [Faster(3), new(BrokerCpuMicrosecondsPerRequest, 15)], kafka: new(RequestsPerSecond, 23_000)),
         Row("replay-64p-16k-nosync", "64 partitions, 16 KB batches, none syncs",
-            Produce(64, Spread16KB) with { IsFsync = false }, [Faster(3)], kafka: "197 MB/s"),
+            Produce(64, Spread16KB) with { IsFsync = false }, [Faster(3)], kafka: new(MegabytesPerSecond, 197)),
         Row("replay-fetch-1m", "fetches of 1 MB",
-            Fetch(1024 * 1024, connectionsCount: 4), [Faster(1.3)], kafka: "3,600 MB/s"),
+            Fetch(1024 * 1024, connectionsCount: 4), [Faster(1.3)], kafka: new(MegabytesPerSecond, 3_600)),
         Row("replay-fetch-16k", "fetches of 16 KB at any offset",
-            Fetch(16 * 1024, connectionsCount: 32), [Faster(2)], kafka: "15,800 requests/s"),
+            Fetch(16 * 1024, connectionsCount: 32), [Faster(2)], kafka: new(RequestsPerSecond, 15_800)),
         Replicated("replay-3n-64p-16k", "three nodes on one disk, 64 partitions, 16 KB batches, defaults",
             Defaults(64, Spread16KB), [new(DiskShare, 0.9)]),
         Replicated("replay-3n-1000p-1k", "three nodes on one disk, 1,000 partitions, 1 KB batches, defaults",
@@ -70,8 +70,8 @@ internal static class VersusScenarios
 
     private static Goal Faster(double ratio) => new(RecordsPerSecond, ratio) { Times = Target.KafkaName };
 
-    private static Scenario Row(string name, string title, LoadShape load, Goal[] goals, string? kafka = null) =>
-        new(name, title, load) { Goals = goals, KafkaFigures = kafka };
+    private static Scenario Row(string name, string title, LoadShape load, Goal[] goals, RecordedFigure? kafka = null) =>
+        new(name, title, load) { Goals = goals, KafkaRecorded = kafka, KafkaFigures = kafka?.ToString() };
 
     private static Scenario Replicated(string name, string title, LoadShape load, Goal[] goals) =>
         new(name, title, load with { RecordsCount = load.RecordsCount / 3 }) { Cluster = new(3), Goals = goals };

@@ -34,6 +34,22 @@ internal static class BrokerSettings
         ]);
     }
 
+    /// <summary>What the nodes of a cluster in <see cref="Zones"/> are told in place of their usual listeners.
+    /// </summary>
+    public static IEnumerable<IReadOnlyList<string>> OfZones(IReadOnlyList<string> addresses, DevelopmentKeys keys)
+    {
+        var far = FreePort.Find(2 * addresses.Count).Select(port => $"{Zones.Host}:{port}").Chunk(2).ToArray();
+        var voters = string.Join(',', far.Select((node, index) => $"{index + 1}@{node[1]}"));
+        return addresses.Zip(far, IReadOnlyList<string> (address, node) =>
+        [
+            $"listeners=SSL://{address},REPLICAS://{node[0]},CONTROLLER://{node[1]}",
+            "listener.security.protocol.map=SSL:SSL,REPLICAS:SSL,CONTROLLER:SSL",
+            "inter.broker.listener.name=REPLICAS",
+            $"controller.quorum.voters={voters}",
+            .. keys.BrokerSettings,
+        ]);
+    }
+
     private static IReadOnlyList<string> Common(string logFolder) =>
     [
         $"log.dirs={logFolder}",

@@ -1,5 +1,4 @@
 using FastLog.Client;
-using FastLog.LoadGen.Drivers;
 using FastLog.LoadGen.Running;
 using FastLog.LoadGen.Scenarios;
 using FastLog.Security.Authorization;
@@ -56,16 +55,9 @@ internal static class GuardedBroker
 
     private static async Task<Target> WithTlsAsync(ServerNodes node, string program, bool isResumed)
     {
-        var keys = $"{node.LogFolder}-keys";
-        var (address, commandConfig) = (node.Addresses, $"{keys}/client.properties");
-        var made = await ChildProcess.RunAsync(program, ["tls", "dev", keys], isErrorShown: false, node.Cancellation);
-        made.Require("fastlog tls dev");
-        await node.StartAsync(
-            $"listeners=SSL://{address}",
-            "ssl.keystore.type=PEM",
-            $"ssl.keystore.location={keys}/broker.pem",
-            "ssl.truststore.type=PEM",
-            $"ssl.truststore.location={keys}/ca.pem");
+        var keys = await DevelopmentKeys.MakeAsync(program, $"{node.LogFolder}-keys", node.Cancellation);
+        var (address, commandConfig) = (node.Addresses, keys.CommandConfig);
+        await node.StartAsync([$"listeners=SSL://{address}", .. keys.BrokerSettings]);
         if (isResumed)
         {
             // The runtime keeps sessions for a host's name, and none for an address.

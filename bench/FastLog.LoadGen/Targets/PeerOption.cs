@@ -4,7 +4,7 @@ using FastLog.LoadGen.Queues;
 
 namespace FastLog.LoadGen.Targets;
 
-/// <summary>Reads <c>NAME=HOST:PORT[,pid=N]...</c>.</summary>
+/// <summary>Reads <c>NAME=HOST:PORT[,pid=N]...[,ca=FILE]</c>.</summary>
 internal static partial class PeerOption
 {
     /// <exception cref="FormatException">It is something else; the message says what is wanted.</exception>
@@ -14,7 +14,7 @@ internal static partial class PeerOption
         if (!match.Success
             || !ushort.TryParse(match.Groups["port"].ValueSpan, CultureInfo.InvariantCulture, out ushort port) || port == 0)
         {
-            throw new FormatException($"'{text}' is no peer: give NAME=HOST:PORT or NAME=HOST:PORT,pid=N, with a pid for each node of a cluster");
+            throw new FormatException($"'{text}' is no peer: give NAME=HOST:PORT or NAME=HOST:PORT,pid=N, with a pid for each node of a cluster, and then ,ca=FILE for TLS");
         }
 
         string name = match.Groups["name"].Value;
@@ -24,7 +24,10 @@ internal static partial class PeerOption
         }
 
         int[] pids = [.. match.Groups["pid"].Captures.Select(pid => ParsePid(pid.ValueSpan))];
-        return new Target(name, $"{match.Groups["host"].Value}:{port}", pids, IsPeer: true);
+        return new Target(name, $"{match.Groups["host"].Value}:{port}", pids, IsPeer: true)
+        {
+            CaFile = match.Groups["ca"] is { Success: true } ca ? Path.GetFullPath(ca.Value) : null,
+        };
     }
 
     /// <exception cref="FormatException">One is no peer, or two have one name.</exception>
@@ -51,6 +54,6 @@ internal static partial class PeerOption
             ? pid
             : throw new FormatException($"'{text}' is no process id");
 
-    [GeneratedRegex(@"^(?<name>[A-Za-z0-9][A-Za-z0-9._-]{0,30})=(?<host>[^\s,=]+):(?<port>[0-9]{1,5})(,pid=(?<pid>[0-9]+))*$")]
+    [GeneratedRegex(@"^(?<name>[A-Za-z0-9][A-Za-z0-9._-]{0,30})=(?<host>[^\s,=]+):(?<port>[0-9]{1,5})(,pid=(?<pid>[0-9]+))*(,ca=(?<ca>[^,]+))?$")]
     private static partial Regex Form();
 }

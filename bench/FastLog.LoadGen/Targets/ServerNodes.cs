@@ -28,6 +28,9 @@ internal class ServerNodes(
     /// <summary>Whether they have the settings of a cluster, which a single node can have too.</summary>
     public bool IsCluster { get; init; } = count > 1;
 
+    /// <summary>The keys of a cluster in <see cref="Zones"/>, to be set before its start; null for any other.</summary>
+    public DevelopmentKeys? ZoneKeys { get; set; }
+
     /// <summary>Where clients reach node 1.</summary>
     public BrokerEndpoint Endpoint => _endpoints[0];
 
@@ -47,6 +50,12 @@ internal class ServerNodes(
         var usual = IsCluster
             ? BrokerSettings.OfCluster(addresses, [logFolder, .. OtherLogFolders])
             : [BrokerSettings.Alone(Addresses, logFolder)];
+        if (ZoneKeys is not null)
+        {
+            usual = BrokerSettings.OfZones(addresses, ZoneKeys)
+                .Zip(usual, IReadOnlyList<string> (zone, rest) => [.. zone, .. rest]);
+        }
+
         _nodes.AddRange(usual.Select((own, index) => BrokerProcess.Start(
             program,
             addresses[index],
@@ -57,7 +66,7 @@ internal class ServerNodes(
 
     public string OutputFileOf(int id) => count == 1 ? $"{outputPrefix}.txt" : $"{outputPrefix}-{id}.txt";
 
-    public Target As(string name) => new(name, Addresses, Pids, IsPeer: false);
+    public Target As(string name) => new(name, Addresses, Pids, IsPeer: false) { CaFile = ZoneKeys?.CaFile };
 
     public AdminClient NewAdmin() => As(Target.OwnName).NewAdmin();
 

@@ -25,6 +25,9 @@ internal sealed record Target(string Name, string Address, IReadOnlyList<int> Pi
     /// <summary>A file that says how its clients protect their connections; null for plaintext.</summary>
     public string? CommandConfig { get; init; }
 
+    /// <summary>The PEM file that its clients trust, which then use TLS without a login.</summary>
+    public string? CaFile { get; init; }
+
     /// <summary>What works a queue off there, as the generator's <c>--kind</c>; null for a share group.</summary>
     public string? QueueKind { get; init; }
 
@@ -43,7 +46,14 @@ internal sealed record Target(string Name, string Address, IReadOnlyList<int> Pi
     public AdminClient NewAdmin() => new(new ClientOptions
     {
         BootstrapServers = Address,
-        Security = CommandConfig is { } file ? ClientSecurity.OfCommand(file) : ClientSecurity.Plaintext,
+        Security = CommandConfig is { } file ? ClientSecurity.OfCommand(file)
+            : CaFile is null ? ClientSecurity.Plaintext
+            : ClientSecurity.FromProperties(new Dictionary<string, string>
+            {
+                ["security.protocol"] = "SSL",
+                ["ssl.truststore.type"] = "PEM",
+                ["ssl.truststore.location"] = CaFile,
+            }),
         ClientId = "runbench",
 
         // Thousands of partitions take their time on a machine that has other work.

@@ -1,0 +1,25 @@
+using Confluent.Kafka;
+
+namespace FastLog.LoadGen.Drivers.Applications;
+
+/// <summary>All that an application tells its clients. Every other setting is the library's default.</summary>
+internal static class ApplicationSettings
+{
+    public static ProducerConfig OfProducer(LoadOrder order) => new(Connection(order))
+    {
+        TransactionalId = order.Load.TransactionRecordsCount is null ? null : order.Topic,
+    };
+
+    public static ConsumerConfig OfConsumer(LoadOrder order) => new(Connection(order))
+    {
+        GroupId = order.Topic,
+        AutoOffsetReset = AutoOffsetReset.Earliest,
+    };
+
+    private static ClientConfig Connection(LoadOrder order) => new()
+    {
+        BootstrapServers = order.Target.Address,
+        SecurityProtocol = order.Target.CaFile is null ? null : SecurityProtocol.Ssl,
+        SslCaLocation = order.Target.CaFile,
+    };
+}
