@@ -49,7 +49,8 @@ public sealed class LocalResultTests
     public void The_terminal_gets_the_answer_in_a_few_lines() => Assert.Equal(
         """
         FastLog stored 300,000 records a second (each 100 bytes, 30.0 MB/s) on 3 replicas.
-        At half of that rate, 99 % of the records were acknowledged within 7 ms (p99).
+        At half of that rate, 99 % of the records were acknowledged within 7 ms (p99). The median was 1 ms.
+        Without FastLog, writing and syncing the same 45 MB/s took the disk 5 ms (p99) and 0.4 ms (median).
         The limit was the disk.
         The disk alone (ext4) writes 100 MB/s, and syncs a small write in 0.5 ms.
         Note: All nodes shared one disk and the same cores, and had no network between them.
@@ -67,11 +68,28 @@ public sealed class LocalResultTests
         Assert.All(
             ["a stored 300,000", "within 7 ms", "The limit was the disk", "is in memory", "fell behind"],
             part => Assert.Contains(part, page));
+        Assert.Contains("took the disk 5 ms (p99)", page);
         Assert.DoesNotContain("\"local\"", ResultJson.Write(Run(), isIndented: false));
+    }
+
+    [Fact]
+    public void What_disturbed_the_latency_is_named_and_an_earlier_result_has_no_witness()
+    {
+        var result = Sample(Disk, fellBehind: false);
+        var half = result.Local!.HalfRate with { DiskAlone = null, BeganOnBusyDisk = true, HadDeletions = true };
+
+        var text = LocalText.Render(result with { Local = result.Local with { HalfRate = half } });
+
+        Assert.Contains("Note: The disk was still busy", text);
+        Assert.Contains("Note: Old segments were deleted", text);
+        Assert.DoesNotContain("Without FastLog", text);
     }
 
     private static LoadResult Sample(BareDisk disk, bool fellBehind) => Run(300_000) with
     {
-        Local = new(disk, new(LimitKind.Disk, "the disk."), new(150_000, Latency(1) with { P99Ms = 7 }, fellBehind)),
+        Local = new(
+            disk,
+            new(LimitKind.Disk, "the disk."),
+            new(150_000, Latency(1) with { P50Ms = 1, P99Ms = 7 }, fellBehind) { DiskAlone = new(45, 0.4, 5) }),
     };
 }

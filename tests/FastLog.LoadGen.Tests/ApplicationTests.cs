@@ -76,7 +76,8 @@ public sealed class ApplicationTests
         var whole = Whole(
             Result("events", Case(Own, "1", 7, 10), Case("kafka", "9", 8, 21) with { Warmup = new(600, false) }),
             Result("transactions-10", Case(Own, "1", 1, 2), new("kafka", Driver.Confluent) { HasFailed = true }));
-        whole = whole with { Extent = Read("suite --applications").Extent, NodesRoundTripMs = 2.2, VolumeCaps = "caps" };
+        var extent = Read("suite --applications").Extent;
+        whole = whole with { Extent = extent, NodesRoundTripMs = 2.2, VolumeCaps = "caps" };
 
         Assert.EndsWith(
             """
@@ -94,9 +95,9 @@ public sealed class ApplicationTests
         Assert.EndsWith($"{ApplicationTable.Of(whole)}\n", new Report(whole).Summary());
         Assert.Empty(ApplicationTable.Of(Whole(Result("usual", Row(Own, Run(1))))));
 
-        static CaseResult Case(string name, string flushMessages, double p50, double p99) => new(name, Driver.Confluent)
+        static CaseResult Case(string name, string flush, double p50, double p99) => new(name, Driver.Confluent)
         {
-            Runs = [new() { [P50Ms] = p50, [P99Ms] = p99, [TransactionsPerSecond] = 40, TopicFlushMessages = flushMessages }],
+            Runs = [new() { [P50Ms] = p50, [P99Ms] = p99, [TransactionsPerSecond] = 40, TopicFlushMessages = flush }],
             Warmup = new(30, IsLevel: true),
         };
     }

@@ -112,7 +112,7 @@ internal sealed class BenchOptions
         Require(extent.RecordsScale > 0 && extent.RecordsScale <= scaleMax,
             $"--records-scale (--scale) must be above 0 and at most {scaleMax}");
         Require(warmup is null || (warmup > 0 && extent.IsThorough),
-            "--warmup-seconds-max must be at least 1, and needs --publish, --headline, or --applications without --quick");
+            "--warmup-seconds-max must be at least 1, and needs --publish, --headline or a full --applications");
         Require(name is not "" && name?.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '-') != false,
             "--publish takes a name of letters, digits and hyphens");
         return extent;

@@ -3,7 +3,6 @@ using FastLog.Client;
 using FastLog.Load.Measuring;
 using FastLog.Load.Results;
 using FastLog.LoadGen.Drivers;
-using FastLog.LoadGen.Limits;
 using FastLog.LoadGen.Running;
 using FastLog.LoadGen.Targets;
 using FastLog.Network;

@@ -58,10 +58,11 @@ internal sealed record VersusGoals(
     public static VersusGoals Of(Scenario scenario)
     {
         var goals = scenario.Goals.Where(goal => goal.Of is null).ToList();
+        var speed = Bound(scenario.Speed, Target.KafkaName);
         return new(
             scenario.Name,
             scenario.Load.IsTimed ? null : scenario.Load.RecordsCount,
-            Bound(scenario.Speed, Target.KafkaName) is { } ratio ? scenario.Speed.IsMoreBetter ? ratio : 1 / ratio : null,
+            scenario.Speed.IsMoreBetter ? speed : 1 / speed,
             Bound(BrokerCpuSecondsPerGigabyte, Target.KafkaName),
             Bound(P99Ms, times: null),
             Bound(DiskShare, times: null),
@@ -69,6 +70,7 @@ internal sealed record VersusGoals(
             scenario.KafkaRecorded,
             goals.Find(goal => goal.Times is not (null or Target.KafkaName))?.Times);
 
-        double? Bound(Figure kind, string? times) => goals.Find(goal => goal.Kind == kind && goal.Times == times)?.Bound;
+        double? Bound(Figure kind, string? times) =>
+            goals.Find(goal => goal.Kind == kind && goal.Times == times)?.Bound;
     }
 }

@@ -1,5 +1,5 @@
+using FastLog.Load.Measuring;
 using FastLog.LoadGen.Drivers;
-using FastLog.LoadGen.Limits;
 using FastLog.LoadGen.Targets;
 
 namespace FastLog.LoadGen.Running;

@@ -70,7 +70,8 @@ internal static class VersusScenarios
 
     private static Goal Faster(double ratio) => new(RecordsPerSecond, ratio) { Times = Target.KafkaName };
 
-    private static Scenario Row(string name, string title, LoadShape load, Goal[] goals, RecordedFigure? kafka = null) =>
+    private static Scenario Row(
+        string name, string title, LoadShape load, Goal[] goals, RecordedFigure? kafka = null) =>
         new(name, title, load) { Goals = goals, KafkaRecorded = kafka, KafkaFigures = kafka?.ToString() };
 
     private static Scenario Replicated(string name, string title, LoadShape load, Goal[] goals) =>

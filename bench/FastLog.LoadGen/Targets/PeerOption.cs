@@ -14,7 +14,8 @@ internal static partial class PeerOption
         if (!match.Success
             || !ushort.TryParse(match.Groups["port"].ValueSpan, CultureInfo.InvariantCulture, out ushort port) || port == 0)
         {
-            throw new FormatException($"'{text}' is no peer: give NAME=HOST:PORT or NAME=HOST:PORT,pid=N, with a pid for each node of a cluster, and then ,ca=FILE for TLS");
+            throw new FormatException($"'{text}' is no peer: give NAME=HOST:PORT or NAME=HOST:PORT,pid=N, with a pid "
+                + "for each node of a cluster, and then ,ca=FILE for TLS");
         }
 
         string name = match.Groups["name"].Value;

@@ -15,8 +15,8 @@ internal static class LocalCommand
     {
         var command = new Command(
             "local",
-            "Measure this machine in about two minutes, without a cluster: start nodes in a folder, find their rate, "
-            + "latency and limit, and delete their data again.");
+            "Measure this machine in two to three minutes, without a cluster: start nodes in a folder, find their "
+            + "rate, latency and limit, and delete their data again.");
         var folder = command.Optional<string>(
             "--dir", "A folder on the disk to measure. It is created if needed; its files are left alone.", "FOLDER")
             .Require(path => path is not "", "must name a folder");

@@ -44,11 +44,7 @@ internal sealed record LocalLimit(LimitKind Kind, string Reason)
             return OfCores("");
         }
 
-        // Without counters of the device, the size of compressed records is unknown.
-        var written = measured.DeviceWrittenBytes / 1e6 / measured.Seconds
-            ?? (peak.Conditions.Producers is { Compression: Records.CompressionType.None }
-                ? peak.MegabytesPerSecond * peak.Conditions.Cluster?.ReplicasCount
-                : null);
+        var written = WrittenMegabytesPerSecond(peak);
         var wrote = written is null ? "" : $" It wrote {written:N0} MB/s.";
         string[] full = [.. from one in resources where one.Load >= FullShare select one.Kind];
         if (!disk.IsMemory && (written >= ProbeShareMin * disk.MegabytesPerSecond
@@ -82,4 +78,12 @@ internal sealed record LocalLimit(LimitKind Kind, string Reason)
             ? new(LimitKind.Load, $"{doubt}the load itself. {cores}")
             : new(LimitKind.Cores, $"{doubt}the cores. {cores}");
     }
+
+    /// <summary>What a run gave the disk. Without counters of the device, that is unknown for compressed records.
+    /// </summary>
+    public static double? WrittenMegabytesPerSecond(LoadResult run) =>
+        run.Measured.DeviceWrittenBytes / 1e6 / run.Measured.Seconds
+        ?? (run.Conditions!.Producers is { Compression: Records.CompressionType.None }
+            ? run.MegabytesPerSecond * run.Conditions.Cluster?.ReplicasCount
+            : null);
 }

@@ -21,4 +21,18 @@ internal sealed record BareDisk(string? FileSystem, double MegabytesPerSecond, d
 /// <param name="OfferedRecordsPerSecond">That rate.</param>
 /// <param name="AcknowledgementLatency">From the time at which a record was due.</param>
 /// <param name="FellBehind">Whether clearly fewer records were acknowledged than offered.</param>
-internal sealed record HalfRate(double OfferedRecordsPerSecond, LatencySummary AcknowledgementLatency, bool FellBehind);
+internal sealed record HalfRate(double OfferedRecordsPerSecond, LatencySummary AcknowledgementLatency, bool FellBehind)
+{
+    /// <summary>The disk without the nodes, at the rate that they gave it. Null in results of earlier versions.
+    /// </summary>
+    public DiskLatency? DiskAlone { get; init; }
+
+    /// <summary>Whether the disk had not become idle before this run.</summary>
+    public bool BeganOnBusyDisk { get; init; }
+
+    /// <summary>Whether the records did not all fit, so that retention deleted some during this run.</summary>
+    public bool HadDeletions { get; init; }
+}
+
+/// <summary>From when bytes were due until they were synced.</summary>
+internal sealed record DiskLatency(double MegabytesPerSecond, double P50Ms, double P99Ms);

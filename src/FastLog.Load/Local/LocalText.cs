@@ -19,7 +19,13 @@ internal static class LocalText
     public static string[] Details(LoadResult result) => result.Local is not { } local ? [] :
     [
         $"At half of that rate, 99 % of the records were {result.ProducedVerb} within "
-            + $"{Ms(local.HalfRate.AcknowledgementLatency.P99Ms)} (p99).",
+            + $"{Ms(local.HalfRate.AcknowledgementLatency.P99Ms)} (p99). "
+            + $"The median was {Ms(local.HalfRate.AcknowledgementLatency.P50Ms)}.",
+        .. local.HalfRate.DiskAlone is not { } alone ? Array.Empty<string>() :
+        [
+            $"Without FastLog, writing and syncing the same {alone.MegabytesPerSecond:N0} MB/s took the disk "
+                + $"{Ms(alone.P99Ms)} (p99) and {Ms(alone.P50Ms)} (median).",
+        ],
         $"The limit was {local.Limit.Reason}",
         $"The disk alone ({local.Disk.FileSystem ?? Unknown}) writes {local.Disk.MegabytesPerSecond:N0} MB/s, "
             + $"and syncs a small write in {Ms(local.Disk.SyncMs)}.",
@@ -40,6 +46,17 @@ internal static class LocalText
         if (local.HalfRate.FellBehind)
         {
             yield return "The run at half of the rate fell behind, so its latency would grow in a longer run.";
+        }
+
+        if (local.HalfRate.BeganOnBusyDisk)
+        {
+            yield return "The disk was still busy when the run at half of the rate began, which can raise its latency.";
+        }
+
+        if (local.HalfRate.HadDeletions)
+        {
+            yield return "Old segments were deleted during the run at half of the rate, which stalls some disks. "
+                + "Raise --space-gb to measure without that.";
         }
 
         if (result.Conditions?.Cluster?.IsSynced == false)

@@ -5,6 +5,9 @@ using FastLog.Load.Results;
 
 namespace FastLog.Load.Local;
 
+/// <summary>Writes to the nodes' disk at a steady rate, without them.</summary>
+internal delegate Task<DiskLatency> DiskWitness(double megabytesPerSecond, TimeSpan time);
+
 /// <summary>
 /// Runs <c>fastlog bench local-nodes</c>, which owns the nodes and their folder. That process cleans up when its
 /// standard input ends, and so also after this one was killed. If it ends earlier, its standard error says why.
@@ -21,7 +24,7 @@ internal static class NodesProcess
     public static async Task<LoadResult> UseAsync(
         LocalSettings settings,
         int partitionsCount,
-        Func<StartedNodes, CancellationToken, Task<LoadResult>> load,
+        Func<StartedNodes, DiskWitness, CancellationToken, Task<LoadResult>> load,
         CancellationToken cancellationToken)
     {
         using var process = Process.Start(StartOf(settings, partitionsCount))!;
@@ -49,10 +52,20 @@ internal static class NodesProcess
 
         async Task<LoadResult> LoadAsync()
         {
-            var line = await process.StandardOutput.ReadLineAsync(stopping.Token).ConfigureAwait(false)
-                ?? throw new LoadFailedException("the nodes were stopped before they were ready");
-            return await load(JsonSerializer.Deserialize<StartedNodes>(line)!, stopping.Token).ConfigureAwait(false);
+            var nodes = await ReadAsync<StartedNodes>("they were ready").ConfigureAwait(false);
+            return await load(nodes, MeasureDiskAsync, stopping.Token).ConfigureAwait(false);
         }
+
+        async Task<DiskLatency> MeasureDiskAsync(double megabytesPerSecond, TimeSpan time)
+        {
+            var question = new { MegabytesPerSecond = megabytesPerSecond, TimeMs = (int)time.TotalMilliseconds };
+            await process.StandardInput.WriteLineAsync(JsonSerializer.Serialize(question)).ConfigureAwait(false);
+            return await ReadAsync<DiskLatency>("the disk was measured").ConfigureAwait(false);
+        }
+
+        async Task<T> ReadAsync<T>(string awaited) => JsonSerializer.Deserialize<T>(
+            await process.StandardOutput.ReadLineAsync(stopping.Token).ConfigureAwait(false)
+                ?? throw new LoadFailedException($"the nodes were stopped before {awaited}"))!;
     }
 
     private static ProcessStartInfo StartOf(LocalSettings settings, int partitionsCount)

@@ -2,4 +2,9 @@ namespace FastLog.Load.Local;
 
 /// <summary>What <see cref="NodesProcess"/> reads, as one line of JSON, once the nodes are ready.</summary>
 internal sealed record StartedNodes(
-    string BootstrapServers, int[] ProcessIds, string Folder, int SpaceGigabytes, BareDisk Disk);
+    string BootstrapServers,
+    int[] ProcessIds,
+    string Folder,
+    int SpaceGigabytes,
+    BareDisk Disk,
+    long HalfRateRetentionBytes);

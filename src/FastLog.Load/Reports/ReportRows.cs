@@ -87,6 +87,8 @@ internal static class ReportRows
             .. Percentiles(result.IsAcknowledged ? "acknowledgement" : "send", result.AcknowledgementLatency),
             .. Percentiles("commit", result.Transactions?.CommitLatency),
             .. Percentiles("at half the rate,", result.Local?.HalfRate.AcknowledgementLatency),
+            ("the disk alone at that rate, p50", result.Local?.HalfRate.DiskAlone is { } p50 ? Ms(p50.P50Ms) : null),
+            ("the disk alone at that rate, p99", result.Local?.HalfRate.DiskAlone is { } p99 ? Ms(p99.P99Ms) : null),
             ("limit", result.Local?.Limit.Kind.ToString().ToLowerInvariant()),
             ("MB a second of the disk alone", result.Local is { } local ? $"{local.Disk.MegabytesPerSecond:N0}" : null),
             ("broker CPU seconds per GB", result.BrokerCpuSecondsPerGigabyte is { } cpu ? $"{cpu:N2}" : null),

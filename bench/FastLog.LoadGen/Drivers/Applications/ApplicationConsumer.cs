@@ -21,7 +21,8 @@ internal sealed class ApplicationConsumer : IAsyncDisposable
             .SetErrorHandler((_, error) => onError(error))
             .SetLogHandler((_, _) => { })
             .Build();
-        _consumer.Assign(Enumerable.Range(0, order.Load.PartitionsCount).Select(at => new TopicPartition(order.Topic, at)));
+        _consumer.Assign(
+            Enumerable.Range(0, order.Load.PartitionsCount).Select(at => new TopicPartition(order.Topic, at)));
         _reading = Task.Factory.StartNew(
             () => ReadUntilClosed(onError), default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }

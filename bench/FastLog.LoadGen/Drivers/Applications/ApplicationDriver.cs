@@ -44,7 +44,8 @@ internal static class ApplicationDriver
         }
 
         // That all brokers are down follows the errors that say why.
-        void OnError(Error error) => lastError = error.Code == ErrorCode.Local_AllBrokersDown ? lastError : error.Reason;
+        void OnError(Error error) =>
+            lastError = error.Code == ErrorCode.Local_AllBrokersDown ? lastError : error.Reason;
     }
 
     /// <summary>Sends a share of the order, and waits until every record is acknowledged and read.</summary>
@@ -58,7 +59,8 @@ internal static class ApplicationDriver
         await consumer.WaitForAsync(stored.RecordsCount, end);
 
         var readLatency = LatencySummary.Of(consumer.Read.Latency.Total());
-        var sample = Sample.Of(watched, stored.RecordsCount, stored.RecordsCount * load.RecordSizeBytes, stored.Seconds);
+        var bytes = stored.RecordsCount * load.RecordSizeBytes;
+        var sample = Sample.Of(watched, stored.RecordsCount, bytes, stored.Seconds);
         return sample
             .With(LatencySummary.Of(producer.Stored.Latency.Total()))
             .With(TransactionsPerSecond, sample[RecordsPerSecond] / load.TransactionRecordsCount)

@@ -17,25 +17,38 @@ internal sealed record DiskFigures(string? FileSystem, double MegabytesPerSecond
 
     public static DiskFigures Measure(string folder, TimeSpan time, CancellationToken cancellationToken)
     {
-        var (files, path) = (new PosixFileSystem(), Path.Combine(folder, "probe"));
-        using var file = files.Open(path, FileOpenMode.CreateOrTruncate);
-        files.DeleteFile(path);
+        using var file = OpenProbe(folder);
         var syncsMs = Machine.MeasureSyncs(file).Order().ToList();
         var rate = MeasureWrites(file, time, cancellationToken);
         return new(Machine.MountOf(file)?.Type, rate, syncsMs[syncsMs.Count / 2]);
     }
 
-    private static double MeasureWrites(IFile file, TimeSpan time, CancellationToken cancellationToken)
+    /// <summary>A file without a name, which goes when it is closed.</summary>
+    public static IFile OpenProbe(string folder)
     {
-        // Direct writes need aligned memory, and random bytes keep a file system from compressing them.
+        var (files, path) = (new PosixFileSystem(), Path.Combine(folder, "probe"));
+        var file = files.Open(path, FileOpenMode.CreateOrTruncate);
+        files.DeleteFile(path);
+        return file;
+    }
+
+    /// <summary>Direct writes need aligned memory, and random bytes keep a file system from compressing them.</summary>
+    public static ReadOnlyMemory<byte> RandomBlocks()
+    {
         var memory = GC.AllocateUninitializedArray<byte>(WriteBytes + IFile.BlockBytes, pinned: true);
         var start = (int)(-Marshal.UnsafeAddrOfPinnedArrayElement(memory, 0) & (IFile.BlockBytes - 1));
         Random.Shared.NextBytes(memory);
+        return memory.AsMemory(start, WriteBytes);
+    }
+
+    private static double MeasureWrites(IFile file, TimeSpan time, CancellationToken cancellationToken)
+    {
+        var memory = RandomBlocks();
         var (started, bytes) = (Stopwatch.GetTimestamp(), 0L);
         do
         {
             cancellationToken.ThrowIfCancellationRequested();
-            file.WriteDirect(bytes % FileBytesMax, ReadOnlySequence<byte>.Empty, memory.AsSpan(start, WriteBytes));
+            file.WriteDirect(bytes % FileBytesMax, ReadOnlySequence<byte>.Empty, memory.Span);
             file.FlushData();
             bytes += WriteBytes;
         }

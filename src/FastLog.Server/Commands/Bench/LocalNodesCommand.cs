@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.CommandLine;
 using System.Runtime.InteropServices;
 using System.Text.Json;
@@ -8,7 +9,8 @@ namespace FastLog.Server.Commands.Bench;
 
 /// <summary>
 /// The process that owns the nodes and the folder of <c>fastlog bench local</c>. It prints one line of JSON when they
-/// are ready, which FastLog.Load reads as <c>StartedNodes</c>, and removes them when its standard input ends.
+/// are ready, which FastLog.Load reads as <c>StartedNodes</c>, and removes them when its standard input ends. It
+/// answers each line of that input, a <see cref="DiskQuestion"/>, with a line that has a <see cref="PacedDisk"/>.
 /// </summary>
 internal static partial class LocalNodesCommand
 {
@@ -37,21 +39,28 @@ internal static partial class LocalNodesCommand
                 parsed.GetValue(partitions),
                 new PosixFileSystem().SpaceOf(folder.FullName).UsableBytes,
                 parsed.GetValue(space));
-            using var stopping = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, WatchInput());
+            var questions = new ConcurrentQueue<string>();
+            using var stopping =
+                CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, WatchInput(questions));
             try
             {
-                await RunAsync(folder, plan, TimeSpan.FromMilliseconds(parsed.GetValue(probeMs)), stopping.Token)
-                    .ConfigureAwait(false);
+                var probeTime = TimeSpan.FromMilliseconds(parsed.GetValue(probeMs));
+                await RunAsync(folder, plan, probeTime, questions, stopping.Token).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (stopping.IsCancellationRequested)
             {
-                // The benchmark ended before the nodes were ready.
+                // The benchmark ended while the nodes started or the disk was measured.
             }
         });
         return command;
     }
 
-    private static async Task RunAsync(BenchFolder folder, SpacePlan plan, TimeSpan probeTime, CancellationToken stop)
+    private static async Task RunAsync(
+        BenchFolder folder,
+        SpacePlan plan,
+        TimeSpan probeTime,
+        ConcurrentQueue<string> questions,
+        CancellationToken stop)
     {
         var disk = DiskFigures.Measure(folder.FullName, probeTime, stop);
 
@@ -69,10 +78,18 @@ internal static partial class LocalNodesCommand
             Folder = folder.FullName,
             SpaceGigabytes = plan.Gigabytes,
             Disk = disk,
+            plan.HalfRateRetentionBytes,
         }));
         while (!stop.IsCancellationRequested)
         {
             SpaceGuard.Enforce(folder.FullName, plan);
+            if (questions.TryDequeue(out var line))
+            {
+                var (rate, timeMs) = JsonSerializer.Deserialize<DiskQuestion>(line)!;
+                var answer = PacedDisk.Measure(folder.FullName, plan.ProbeBytesMax, rate, timeMs, stop);
+                Console.WriteLine(JsonSerializer.Serialize(answer));
+            }
+
             await Task.Delay(WatchPeriod, CancellationToken.None).ConfigureAwait(false);
             if (cluster.Nodes.FirstOrDefault(node => node.Ended.IsCompleted) is { } dead)
             {
@@ -81,7 +98,7 @@ internal static partial class LocalNodesCommand
         }
     }
 
-    private static CancellationToken WatchInput()
+    private static CancellationToken WatchInput(ConcurrentQueue<string> lines)
     {
         var ended = new CancellationTokenSource();
         new Thread(Watch) { IsBackground = true, Name = "input watch" }.Start();
@@ -89,12 +106,18 @@ internal static partial class LocalNodesCommand
 
         void Watch()
         {
-            using var input = Console.OpenStandardInput();
-            input.CopyTo(Stream.Null);
+            using var input = new StreamReader(Console.OpenStandardInput());
+            while (input.ReadLine() is { } line)
+            {
+                lines.Enqueue(line);
+            }
+
             ended.Cancel();
         }
     }
 
     [LibraryImport("libc", EntryPoint = "setpgid")]
     private static partial int SetProcessGroup(int processId, int groupId);
+
+    private sealed record DiskQuestion(double MegabytesPerSecond, int TimeMs);
 }

@@ -30,7 +30,15 @@ internal static class SpaceGuard
             }
 
             deleting.Start();
-            File.Delete(path);
+            try
+            {
+                File.Delete(path);
+            }
+            catch (DirectoryNotFoundException)
+            {
+                // Its topic was deleted meanwhile.
+            }
+
             bytes -= length;
         }
     }

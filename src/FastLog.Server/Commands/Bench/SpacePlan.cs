@@ -24,6 +24,13 @@ internal sealed record SpacePlan(int NodesCount, int PartitionsCount, int Gigaby
     public long SegmentBytes =>
         Math.Min(SegmentBytesMax, RecordBytesMax / NodesCount / PartitionsCount / SegmentsPerPartition);
 
+    /// <summary>What a partition may keep at half of the rate, which needs half as much room for late deletions.
+    /// </summary>
+    public long HalfRateRetentionBytes => SegmentBytes * SegmentsPerPartition / 2;
+
+    /// <summary>What fits beside the five segments of each partition that this retention leaves.</summary>
+    public long ProbeBytesMax => RecordBytesMax / 4;
+
     public string[] BrokerProperties =>
     [
         $"log.segment.bytes={SegmentBytes}",

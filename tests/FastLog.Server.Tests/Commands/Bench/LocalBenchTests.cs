@@ -17,7 +17,8 @@ public sealed class LocalBenchTests
             + "--partitions 1 --producers 1");
 
         Assert.Matches(
-            @"(?s)records a second \(each 1,000 bytes, .* on one node.*\(p99\).*The limit was .*The disk alone",
+            @"(?s)records a second \(each 1,000 bytes, .* on one node.*\(p99\)\. The median was .*"
+            + @"Without FastLog, .*\(p99\).*The limit was .*The disk alone",
             output);
         var report = Assert.Single(Directory.GetFileSystemEntries(scratch.Path));
         Assert.Equal("fastlog-bench.html", Path.GetFileName(report));

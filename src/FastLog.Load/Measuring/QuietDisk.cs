@@ -1,13 +1,12 @@
 using System.Diagnostics;
-using FastLog.Load.Measuring;
-using FastLog.LoadGen.Storage.Disk;
+using System.Runtime.InteropServices;
 
-namespace FastLog.LoadGen.Limits;
+namespace FastLog.Load.Measuring;
 
 /// <summary>Lets the disk finish what earlier runs left to it: pages to write back, and blocks to discard.</summary>
 /// <param name="timeMax">How long to wait after the sync; others may keep the disk busy for good.</param>
 /// <param name="folders">One on the disk of each node.</param>
-internal sealed class QuietDisk(TimeSpan timeMax, params string[] folders)
+internal sealed partial class QuietDisk(TimeSpan timeMax, params string[] folders)
 {
     private const int LookMs = 150;
 
@@ -40,8 +39,15 @@ internal sealed class QuietDisk(TimeSpan timeMax, params string[] folders)
         var startedAt = Stopwatch.GetTimestamp();
         foreach (var synced in folders)
         {
-            using var file = new RawFile(synced);
-            file.SyncAll();
+            using var file = File.OpenHandle(
+                Path.Combine(synced, $"sync-{Guid.NewGuid():N}"),
+                FileMode.CreateNew,
+                FileAccess.Write,
+                options: FileOptions.DeleteOnClose);
+            if (SyncFileSystem(file) != 0)
+            {
+                throw new IOException($"syncfs failed: {Marshal.GetLastPInvokeErrorMessage()}");
+            }
         }
 
         return Stopwatch.GetElapsedTime(startedAt);
@@ -56,6 +62,9 @@ internal sealed class QuietDisk(TimeSpan timeMax, params string[] folders)
             GivenUpCount++;
         }
     }
+
+    [LibraryImport("libc", EntryPoint = "syncfs", SetLastError = true)]
+    private static partial int SyncFileSystem(SafeHandle file);
 
     private IEnumerable<(long InFlightCount, long BusyMs)> Looks(BlockDevice device)
     {
