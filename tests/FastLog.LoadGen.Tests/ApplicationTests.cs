@@ -3,6 +3,7 @@ using FastLog.LoadGen.Drivers;
 using FastLog.LoadGen.Drivers.Applications;
 using FastLog.LoadGen.Reports;
 using FastLog.LoadGen.Results;
+using FastLog.LoadGen.Running;
 using FastLog.LoadGen.Targets;
 using static FastLog.LoadGen.Results.KnownFigures;
 using static FastLog.LoadGen.Tests.Samples;
@@ -30,11 +31,23 @@ public sealed class ApplicationTests
 
         Assert.Equal(Tls, Words(ApplicationSettings.OfProducer(events)));
         Assert.Equal($"{Tls} transactional.id=t", Words(ApplicationSettings.OfProducer(transactions)));
-        Assert.Equal(
-            "auto.offset.reset=earliest bootstrap.servers=127.0.0.1:1 group.id=t",
-            Words(ApplicationSettings.OfConsumer(plain)));
+        Assert.Equal("bootstrap.servers=127.0.0.1:1 group.id=t", Words(ApplicationSettings.OfConsumer(plain)));
 
         static string Words(Config config) => string.Join(' ', config.Select(one => $"{one.Key}={one.Value}").Order());
+    }
+
+    [Fact]
+    public void A_property_reaches_the_producer_and_the_report_and_an_unknown_one_is_refused()
+    {
+        var scenario = Read("suite --applications events --producer-property no.such=a=b").Scenarios.Single();
+        var order = new LoadOrder(scenario, Kafka);
+
+        var refusal = Assert.Throws<BenchException>(() => new ApplicationProducer(order, _ => { }, default));
+
+        Assert.Contains("no.such", refusal.Message);
+        Assert.Equal("a=b", ApplicationSettings.OfProducer(order).Get("no.such"));
+        Assert.Contains(
+            "its defaults and no.such=a=b,", TextOf(Whole(new ScenarioResult(scenario) { Cases = [Row(Own)] })));
     }
 
     [Fact]

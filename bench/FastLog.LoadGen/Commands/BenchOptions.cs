@@ -47,6 +47,12 @@ internal sealed class BenchOptions
 
         var cap = parsed.GetValue<int?>("--cap") ?? Surroundings.VolumeMegabytesPerSecond() ?? 0;
         scenarios = suite == Suite.Paced ? PacedVariantsOf(parsed, scenarios, cap) : scenarios;
+        if (Texts("--producer-property") is [_, ..] properties)
+        {
+            Require(properties.All(text => text.Contains('=')), "--producer-property takes KEY=VALUE");
+            scenarios =
+                [.. scenarios.Select(one => one with { Load = one.Load with { ProducerProperties = properties } })];
+        }
 
         var words = parsed.Tokens.SkipWhile(token => token.Value == Command.Name).Select(token => $" {token.Value}");
         var command = $"./runbench.sh{(Suite.Tracked.Contains(suite) ? "" : $" --{suite.Name}")}{string.Concat(words)}";
@@ -222,6 +228,8 @@ internal sealed class BenchOptions
             .Aliases.Add("--fastlog");
         Add<string[]>("--override KEY=VALUE", "A setting of FastLog under a paced load, the headline or an "
             + "application; may be repeated.", In(Suite.Paced, Suite.Headline, Suite.Applications));
+        Add<string[]>("--producer-property KEY=VALUE", "A setting of librdkafka for the producer of an application, "
+            + "such as enable.idempotence=true; may be repeated.", In(Suite.Applications));
         Add("--data-dir FOLDER", "Keep the logs in a fresh folder below this one.", usual: "artifacts/bench")
             .Aliases.Add("--dir");
         Add<string[]>("--node-dir FOLDER", "Like --data-dir, for the second node on a disk of its own; repeat it for "

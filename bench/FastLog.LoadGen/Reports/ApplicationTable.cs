@@ -31,7 +31,8 @@ internal static class ApplicationTable
             select $"\n- {row.Case.Target} in `{row.Scenario.Name}`: {words}.";
         var peers = rows.Select(row => row.Case.Target).Except([Target.OwnName, Target.EarlierName])
             .Select(name => $" The harness had no control of the distance and the TLS of {name}.");
-        return $"{Caption(whole)}{string.Concat(peers)}\n\n{table}\n{string.Concat(remarks)}".TrimEnd();
+        var caption = Caption(whole, rows[0].Scenario.Load) + string.Concat(peers);
+        return $"{caption}\n\n{table}\n{string.Concat(remarks)}".TrimEnd();
     }
 
     /// <summary>What the reader must know of a cluster that the user started.</summary>
@@ -40,9 +41,10 @@ internal static class ApplicationTable
         + $"nodes. They have FastLog's distance only if they reach each other at {Zones.Host}."
         + (peer.CaFile is null ? " It has no ca=FILE, so its clients ran without TLS." : "");
 
-    private static string Caption(BenchResult whole) =>
-        $"Confluent.Kafka with its defaults, records of {ApplicationScenarios.All[0].Load.RecordSizeBytes} bytes and a "
-        + $"consumer. Three replicas with TLS and a round trip of {whole.NodesRoundTripMs:0.0} ms between them, on "
+    private static string Caption(BenchResult whole, LoadShape load) =>
+        $"Confluent.Kafka with its defaults{string.Concat(load.ProducerProperties.Select(one => $" and {one}"))}, "
+        + $"records of {load.RecordSizeBytes} bytes and a consumer. "
+        + $"Three replicas with TLS and a round trip of {whole.NodesRoundTripMs:0.0} ms between them, on "
         + (whole.VolumeCaps is { } caps ? $"modelled volumes of {caps}" : whole.FileSystem)
         + $". Runs of {whole.Extent.ReplayTime.TotalSeconds:0.#} s"
         + (whole.Extent.IsThorough ? "" : " after too short a warm-up for a JVM")

@@ -27,8 +27,9 @@ internal static class ReportTexts
     private const string OfApplications =
         """
         - One producer and one consumer of Confluent.Kafka run in the harness. They are told only where to connect, whom
-          to trust, their group or transactional id, and to begin at the earliest offset. So the producer has acks=all
-          and lingers for 5 ms, and is idempotent only with transactions. Topics have `min.insync.replicas=2`.
+          to trust, and their group or transactional id. Unless `--producer-property` changes that, the producer has
+          acks=all, lingers for 5 ms, and is idempotent only with transactions. The consumer is assigned all partitions,
+          and commits its offsets. Topics have `min.insync.replicas=2`.
         - `p50` and `p99` run from when a record was due to its acknowledgement, or from the begin of a transaction to
           its commit. `read p50` and `read p99` end when the consumer has the record. At full speed, all of them are
           mostly the wait in the client's own queue.

@@ -117,6 +117,9 @@ internal sealed record LoadShape(LoadType Type, long RecordsCount = 0)
     /// <summary>Records in each transaction of an application; null without transactions.</summary>
     public int? TransactionRecordsCount { get; init; }
 
+    /// <summary>What an application's producer is told in place of its defaults, each as KEY=VALUE.</summary>
+    public IReadOnlyList<string> ProducerProperties { get; init; } = [];
+
     /// <summary>MB/s of a paced load.</summary>
     public double? Offered { get; init; }
 

@@ -37,6 +37,17 @@ internal sealed record Target(string Name, string Address, IReadOnlyList<int> Pi
     /// <summary>Whether it is a queue that does not speak the Kafka protocol.</summary>
     public bool IsPeerQueue => IsPeer && QueueKind is not null;
 
+    /// <summary>Of FastLog's own clients.</summary>
+    public ClientSecurity Security =>
+        CommandConfig is { } file ? ClientSecurity.OfCommand(file)
+        : CaFile is null ? ClientSecurity.Plaintext
+        : ClientSecurity.FromProperties(new Dictionary<string, string>
+        {
+            ["security.protocol"] = "SSL",
+            ["ssl.truststore.type"] = "PEM",
+            ["ssl.truststore.location"] = CaFile,
+        });
+
     /// <summary>Itself, or a peer once with each way to sync.</summary>
     public IEnumerable<Target> Sides(PeerSync sync) => IsPeer && sync == PeerSync.Both
         ? [this with { Name = $"{Name}, defaults" },
@@ -46,14 +57,7 @@ internal sealed record Target(string Name, string Address, IReadOnlyList<int> Pi
     public AdminClient NewAdmin() => new(new ClientOptions
     {
         BootstrapServers = Address,
-        Security = CommandConfig is { } file ? ClientSecurity.OfCommand(file)
-            : CaFile is null ? ClientSecurity.Plaintext
-            : ClientSecurity.FromProperties(new Dictionary<string, string>
-            {
-                ["security.protocol"] = "SSL",
-                ["ssl.truststore.type"] = "PEM",
-                ["ssl.truststore.location"] = CaFile,
-            }),
+        Security = Security,
         ClientId = "runbench",
 
         // Thousands of partitions take their time on a machine that has other work.

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using FastLog.LoadGen.Results;
 
 namespace FastLog.LoadGen.Targets;
 
@@ -11,10 +10,10 @@ internal static class Zones
 {
     public const string Host = "127.0.0.2";
 
-    private const int RoundTripsCount = 21;
+    private const int RoundTripsCount = 50;
 
-    /// <summary>The median of a byte's way there and back, so that a report gives the distance that nodes had.
-    /// </summary>
+    /// <summary>A byte's way there and back, so that a report gives the distance that nodes had. The shortest counts,
+    /// because a peer that has just started keeps the cores busy.</summary>
     public static double MeasureRoundTripMs()
     {
         using var listener = new TcpListener(IPAddress.Parse(Host), 0);
@@ -24,7 +23,7 @@ internal static class Zones
         using var far = listener.AcceptSocket();
         near.NoDelay = far.NoDelay = true;
         var message = new byte[1];
-        return Medians.Of([.. Enumerable.Range(0, RoundTripsCount).Select(_ => RoundTripMs())])!.Value;
+        return Enumerable.Range(0, RoundTripsCount).Min(_ => RoundTripMs());
 
         double RoundTripMs()
         {

@@ -1,11 +1,11 @@
 using Confluent.Kafka;
 using FastLog.Load.Loads;
-using FastLog.Load.Measuring;
 
 namespace FastLog.LoadGen.Drivers.Applications;
 
-/// <summary>Reads what an <see cref="ApplicationProducer"/> sends. It commits its offsets, but takes all partitions
-/// without joining a group, for which Kafka would wait three seconds in every round of a warm-up.</summary>
+/// <summary>Reads what an <see cref="ApplicationProducer"/> sends. It commits its offsets, but neither joins
+/// its group nor asks it where to begin: Kafka would wait three seconds in every round of a warm-up for the one, and
+/// librdkafka gives the other up while a new cluster has no coordinator.</summary>
 internal sealed class ApplicationConsumer : IAsyncDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
@@ -13,28 +13,19 @@ internal sealed class ApplicationConsumer : IAsyncDisposable
     private readonly CancellationTokenSource _closing = new();
     private readonly IConsumer<long, byte[]> _consumer;
     private readonly Task _reading;
-    private long _countedFromNs = long.MaxValue;
 
-    public ApplicationConsumer(LoadOrder order, Action<Error> onError)
+    public ApplicationConsumer(LoadOrder order, IEnumerable<TopicPartitionOffset> starts, Action<Error> onError)
     {
         _consumer = new ConsumerBuilder<long, byte[]>(ApplicationSettings.OfConsumer(order))
             .SetErrorHandler((_, error) => onError(error))
             .SetLogHandler((_, _) => { })
             .Build();
-        _consumer.Assign(
-            Enumerable.Range(0, order.Load.PartitionsCount).Select(at => new TopicPartition(order.Topic, at)));
+        _consumer.Assign(starts);
         _reading = Task.Factory.StartNew(
             () => ReadUntilClosed(onError), default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
     public MeasuredFlow Read { get; } = new(clientsCount: 1);
-
-    /// <summary>Counts only records that are sent from now on. A warm-up's topic has older ones too.</summary>
-    public void BeginAnew()
-    {
-        Volatile.Write(ref _countedFromNs, MonotonicClock.NowNs);
-        Read.BeginAnew();
-    }
 
     /// <exception cref="KafkaException">The consumer has failed for good.</exception>
     public async Task WaitForAsync(long recordsCount, CancellationToken cancellation)
@@ -59,11 +50,9 @@ internal sealed class ApplicationConsumer : IAsyncDisposable
         {
             try
             {
-                if (_consumer.Consume(Pause) is { } record
-                    && BitConverter.ToInt64(record.Message.Value) is var sinceNs
-                    && sinceNs >= Volatile.Read(ref _countedFromNs))
+                if (_consumer.Consume(Pause) is { } record)
                 {
-                    Read.OnAnswered(sinceNs);
+                    Read.OnAnswered(BitConverter.ToInt64(record.Message.Value));
                 }
             }
             catch (ConsumeException e) when (!e.Error.IsFatal)

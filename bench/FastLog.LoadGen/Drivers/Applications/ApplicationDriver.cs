@@ -1,4 +1,5 @@
 using Confluent.Kafka;
+using FastLog.Load.Consuming;
 using FastLog.Load.Loads;
 using FastLog.Load.Measuring;
 using FastLog.Load.Results;
@@ -24,8 +25,20 @@ internal static class ApplicationDriver
         var lastError = "the client reported no error";
         try
         {
+            var topic = new LoadTarget
+            {
+                BootstrapServers = order.Target.Address,
+                Security = order.Target.Security,
+                Topic = order.Topic,
+                PartitionsCount = order.Load.PartitionsCount,
+            };
+
+            // The nodes may not know a new topic yet, and that of a warm-up has the records of earlier rounds.
+            await LoadTopic.EnsureAsync(topic, limit.Token);
+            var ends = (await PartitionStarts.FindAsync(topic, atEnd: true, limit.Token))
+                .Select(end => new TopicPartitionOffset(order.Topic, end.Partition.Partition, end.Offset));
             using var producer = new ApplicationProducer(order, OnError, limit.Token);
-            await using var consumer = new ApplicationConsumer(order, OnError);
+            await using var consumer = new ApplicationConsumer(order, ends, OnError);
             await MoveAsync(producer, consumer, order, LeadDivisor, limit.Token);
             var sample = await MoveAsync(producer, consumer, order, 1, limit.Token);
             await using var admin = order.Target.NewAdmin();
@@ -53,7 +66,7 @@ internal static class ApplicationDriver
         ApplicationProducer producer, ApplicationConsumer consumer, LoadOrder order, int divisor, CancellationToken end)
     {
         var (load, measurement, startNs) = (order.Load, Measurement.Start(order.Target.Pids), MonotonicClock.NowNs);
-        consumer.BeginAnew();
+        consumer.Read.BeginAnew();
         await producer.RunAsync(LoadQuota.Of(Math.Max(1, order.RecordsCount / divisor), order.Duration / divisor));
         var (watched, stored) = (measurement.Stop(), producer.Stored.Flow(startNs));
         await consumer.WaitForAsync(stored.RecordsCount, end);

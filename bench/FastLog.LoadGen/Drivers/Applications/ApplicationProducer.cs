@@ -3,6 +3,7 @@ using FastLog.Load.Loads;
 using FastLog.Load.Measuring;
 using FastLog.Load.Pacing;
 using FastLog.Load.Payloads;
+using FastLog.LoadGen.Running;
 
 namespace FastLog.LoadGen.Drivers.Applications;
 
@@ -24,10 +25,17 @@ internal sealed class ApplicationProducer : IPacedLane, IDisposable
         (_order, _end, _onDelivered) = (order, end, OnDelivered);
         var sizes = RecordSizes.Fixed(order.Load.RecordSizeBytes);
         _values = new(RecordPayloads.StretchFor(PayloadKind.Json, sizes, isPacked: false, seed: 1), sizes, seed: 1);
-        _producer = new ProducerBuilder<long, byte[]>(ApplicationSettings.OfProducer(order))
-            .SetErrorHandler((_, error) => onError(error))
-            .SetLogHandler((_, _) => { })
-            .Build();
+        try
+        {
+            _producer = new ProducerBuilder<long, byte[]>(ApplicationSettings.OfProducer(order))
+                .SetErrorHandler((_, error) => onError(error))
+                .SetLogHandler((_, _) => { })
+                .Build();
+        }
+        catch (Exception e) when (e is ArgumentException or InvalidOperationException)
+        {
+            throw new BenchException($"Confluent.Kafka refuses its settings: {e.Message}", e);
+        }
     }
 
     /// <summary>Of the last run. A transaction has one latency, from its begin to its commit.</summary>

@@ -5,16 +5,21 @@ namespace FastLog.LoadGen.Drivers.Applications;
 /// <summary>All that an application tells its clients. Every other setting is the library's default.</summary>
 internal static class ApplicationSettings
 {
-    public static ProducerConfig OfProducer(LoadOrder order) => new(Connection(order))
+    public static ProducerConfig OfProducer(LoadOrder order)
     {
-        TransactionalId = order.Load.TransactionRecordsCount is null ? null : order.Topic,
-    };
+        var config = new ProducerConfig(Connection(order))
+        {
+            TransactionalId = order.Load.TransactionRecordsCount is null ? null : order.Topic,
+        };
+        foreach (var pair in order.Load.ProducerProperties.Select(property => property.Split('=', 2)))
+        {
+            config.Set(pair[0], pair[1]);
+        }
 
-    public static ConsumerConfig OfConsumer(LoadOrder order) => new(Connection(order))
-    {
-        GroupId = order.Topic,
-        AutoOffsetReset = AutoOffsetReset.Earliest,
-    };
+        return config;
+    }
+
+    public static ConsumerConfig OfConsumer(LoadOrder order) => new(Connection(order)) { GroupId = order.Topic };
 
     private static ClientConfig Connection(LoadOrder order) => new()
     {
