@@ -184,7 +184,17 @@ internal sealed class OffsetCheckpoints(DirectoryResources resources, string dir
             var falls = _copy is not null && changed.Any(entry => entry.Value < _offsets.GetValueOrDefault(entry.Key));
             if (!falls)
                 WriteCopy(changed);
-            resources.Space.UseReserve(() => _file.Write(changed));
+            try
+            {
+                resources.Space.UseReserve(() => _file.Write(changed));
+            }
+            catch (DiskException failure) when (failure.IsRefused)
+            {
+                // The logs keep their starts, and a start that is refused the file too goes by the copy.
+                WriteCopy(_offsets);
+                throw;
+            }
+
             if (falls)
                 WriteCopy(changed);
             _dropped.Clear();

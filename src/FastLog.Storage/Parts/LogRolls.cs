@@ -73,7 +73,8 @@ internal sealed class LogRolls(SegmentSet set, LogCommits commits, LogProducers 
         {
             if (DiskAccess.IsMemoryOnly)
                 return null;
-            RollAt(firstOffset, config);
+            // A follower's batches may begin after a gap. If their write fails, the next ones may begin within it.
+            RollAt(rule.FitsAfter(set.LogEndOffset) ? set.LogEndOffset : firstOffset, config);
         }
         else if (active.BaseOffset != Volatile.Read(ref _plannedOffset)
             && rule.PlannedRollMs(active, set.Partition, config) is { } atMs)
@@ -81,6 +82,7 @@ internal sealed class LogRolls(SegmentSet set, LogCommits commits, LogProducers 
             Volatile.Write(ref _plannedOffset, active.BaseOffset);
             set.Home.RollLater(this, atMs);
         }
+        Invariant.Check(firstOffset >= set.Segments[^1].BaseOffset, "a batch does not lie before its segment");
         if (set.Segments[^1].SizeInBytes == 0)
             set.Segments[^1].FirstAppendMs = rule.NowMs;
         return set.Segments[^1];

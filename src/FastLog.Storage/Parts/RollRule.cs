@@ -25,10 +25,13 @@ internal readonly record struct RollRule(long SizeInBytes, long LastOffset, long
 
     /// <summary>Whether the batches do not belong into a segment that is ready and held.</summary>
     public bool IsDue(LogSegment active, TopicPartition partition, LogConfig config) =>
-        LastOffset - active.BaseOffset > int.MaxValue
+        !FitsAfter(active.BaseOffset)
         || IsFullOrOld(active, partition, config)
         || (active.SizeInBytes > 0
             && (active.Index.IsFull(config.SegmentIndexBytes) || active.TimeIndex.IsFull(config.SegmentIndexBytes)));
+
+    /// <summary>Whether the indexes of a segment with this base offset can hold the offsets of the batches.</summary>
+    public bool FitsAfter(long baseOffset) => LastOffset - baseOffset <= int.MaxValue;
 
     /// <summary>The usual reasons, which take neither a lock nor a file to tell.</summary>
     public bool IsFullOrOld(LogSegment active, TopicPartition partition, LogConfig config) =>

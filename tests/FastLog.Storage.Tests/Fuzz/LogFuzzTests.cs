@@ -123,6 +123,14 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
     public Task A_log_stays_closed_while_the_journal_keeps_its_records() =>
         Run(566379148, 10_000, failsCalls: true, takesSnapshots: true);
 
+    [Fact]
+    public Task A_failed_append_behind_a_gap_leaves_no_segment_beyond_the_end_of_the_log() =>
+        Run(153699737, 10_000, failsCalls: true);
+
+    [Fact]
+    public Task A_log_start_that_was_refused_does_not_stay_in_the_copy_of_its_checkpoint() =>
+        Run(153699751, 20_000, failsCalls: true, takesSnapshots: true);
+
     private async Task<LogFuzz> Run(
         int seed,
         int operations,
