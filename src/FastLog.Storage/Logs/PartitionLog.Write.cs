@@ -139,7 +139,7 @@ public sealed partial class PartitionLog
 
         if (active.BaseOffset > LogEndOffset)
         {
-            // The log has rolled behind a gap that compaction left. It ends there, as it would after a restart.
+            // The log has rolled behind a gap that no segment can span. It ends there, as it would after a restart.
             using (Set.InMemory())
             {
                 Set.Offsets.Append(active.BaseOffset, isDurable: !Config.SyncsBeforeAck);

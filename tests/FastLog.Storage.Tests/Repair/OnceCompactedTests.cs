@@ -59,6 +59,30 @@ public sealed class OnceCompactedTests
         Assert.Null(Log.Damage.Offset);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_roll_for_a_batch_behind_a_gap_begins_at_the_end_of_the_log(bool stopsCleanly)
+    {
+        _stand.MustAppend(At(0), AppendOrigin.Replication);
+        Log.NoteLeaderCompacted();
+        Log.Config = _stand.Config with { SegmentBytes = (int)Log.SizeInBytes };
+        _stand.MustAppend(At(10), AppendOrigin.Replication);
+        _stand.Flush();
+        if (stopsCleanly)
+        {
+            await _stand.Directory.DisposeAsync();
+        }
+
+        _stand.Simulation!.Crash();
+        _stand.Start();
+
+        Assert.Equal([0, 1], Log.Set.Segments.Select(segment => segment.BaseOffset));
+        Assert.Empty(Log.Repair.FindDamage());
+        Assert.Equal((2, 11), (_stand.ReadAll().Count, Log.LogEndOffset));
+        Assert.Null(Log.Damage.Offset);
+    }
+
     private static byte[] At(long offset) => TestBatches.Stored(TestBatches.Make(), offset, 0);
 
     // Two offsets and one record.
@@ -70,13 +94,12 @@ public sealed class OnceCompactedTests
         return batch;
     }
 
-    // The second segment has the offsets 10 and 11.
+    // The second segment has the offsets 10 and 11. Kafka and earlier releases name it by its first batch.
     private void Copy(byte[][] firstSegment)
     {
         Array.ForEach(firstSegment, batch => _stand.MustAppend(batch, AppendOrigin.Replication));
-        Log.Config = _stand.Config with { SegmentBytes = (int)Log.SizeInBytes };
+        Log.Set.RunLocked(() => Log.Rolls.RollAt(10, Log.Config));
         _stand.MustAppend(At(10), AppendOrigin.Replication);
-        Log.Config = _stand.Config;
         _stand.MustAppend(At(11), AppendOrigin.Replication);
         _stand.Flush();
         Assert.Equal([0, 10], Log.Set.Segments.Select(segment => segment.BaseOffset));
