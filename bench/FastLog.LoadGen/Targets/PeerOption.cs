@@ -55,6 +55,7 @@ internal static partial class PeerOption
             ? pid
             : throw new FormatException($"'{text}' is no process id");
 
-    [GeneratedRegex(@"^(?<name>[A-Za-z0-9][A-Za-z0-9._-]{0,30})=(?<host>[^\s,=]+):(?<port>[0-9]{1,5})(,pid=(?<pid>[0-9]+))*(,ca=(?<ca>[^,]+))?$")]
+    [GeneratedRegex(@"^(?<name>[A-Za-z0-9][A-Za-z0-9._-]{0,30})=(?<host>[^\s,=]+):(?<port>[0-9]{1,5})"
+        + "(,pid=(?<pid>[0-9]+))*(,ca=(?<ca>[^,]+))?$")]
     private static partial Regex Form();
 }
