@@ -53,7 +53,7 @@ internal static class ApplicationTable
     private static string HeadOf(IGrouping<string, ResultRow> broker) => broker.Key
         + broker.Select(row => Remarks.Synced(row.Scenario, row.Case)).FirstOrDefault(words => words != "");
 
-    private static string CellOf(ResultRow row) => row.Case.Runs is []
+    private static string CellOf(ResultRow row) => row.Case is { HasFailed: true } or { Runs: [] }
         ? "FAILED"
         : string.Join(" / ", row.Scenario.Compared.Select(figure => figure.Show(row.Case[figure])));
 }
