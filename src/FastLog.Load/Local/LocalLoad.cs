@@ -77,6 +77,9 @@ internal sealed class LocalLoad(LoadTarget target, ProduceSettings produce, Load
         var starts = await PartitionStarts.FindAsync(roomy, atEnd: false, cancellationToken).ConfigureAwait(false);
         var written = LocalLimit.WrittenMegabytesPerSecond(half) ?? half.MegabytesPerSecond * settings.NodesCount;
         Say($"[5/5] Writing the same {written:N0} MB/s to the disk alone.\n");
+
+        // The nodes write segments out after they have acknowledged, and that must not count as the disk's latency.
+        _ = PeakRemains.Settle(nodes.Folder);
         var alone = await witness(written, TimeSpan.FromSeconds(half.Measured.Seconds / 2)).ConfigureAwait(false);
         return peak with
         {

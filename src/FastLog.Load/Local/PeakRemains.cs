@@ -28,11 +28,18 @@ internal static class PeakRemains
             await Task.Delay(Pause, cancellationToken).ConfigureAwait(false);
         }
 
-        var disk = new QuietDisk(IdleTimeMax, folder);
-        disk.Settle();
-        return disk.GivenUpCount == 0;
+        return Settle(folder);
 
         bool HasFiles() =>
             Directory.EnumerateDirectories(folder, $"{cluster.Topic}-*", SearchOption.AllDirectories).Any();
+    }
+
+    /// <summary>Writes out what the nodes have left in the page cache, and waits until the disk is idle.</summary>
+    /// <returns>False if that took too long.</returns>
+    public static bool Settle(string folder)
+    {
+        var disk = new QuietDisk(IdleTimeMax, folder);
+        disk.Settle();
+        return disk.GivenUpCount == 0;
     }
 }
