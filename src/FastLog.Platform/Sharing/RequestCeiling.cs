@@ -32,7 +32,12 @@ internal readonly record struct RequestCeiling(DiskLimit Rates, double LimitByte
     public RequestCeiling After(DiskLimit rates, double limitBytes, double now)
     {
         var isSame = Math.Max(rates.Requests, Rates.Requests) <= SameFactor * Math.Min(rates.Requests, Rates.Requests);
-        return new(rates, limitBytes, now, isSame || (Rates.Requests > 0 && now - At < RetrySeconds));
+        var isRepeated = isSame || (Rates.Requests > 0 && now - At < RetrySeconds);
+
+        // A stall must not erase a confirmed ceiling, or the requests would overshoot it on their way back up.
+        return IsConfirmed && !isRepeated && rates.Requests < Rates.Requests
+            ? this with { At = now }
+            : new(rates, limitBytes, now, isRepeated);
     }
 
     /// <summary>The requests to try next.</summary>

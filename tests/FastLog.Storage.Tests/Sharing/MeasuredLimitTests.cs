@@ -411,6 +411,36 @@ public sealed class MeasuredLimitTests
         Assert.Equal(0.008, latency.Seconds);
     }
 
+    // Producers with 2.6 MB in flight fill a volume of 125 MB/s with steps of about 20 ms.
+    [Theory]
+    [InlineData(0.1, 3.9, false)]
+    [InlineData(0.1, 4.1, true)]
+    [InlineData(5.3, 11, false)]
+    [InlineData(5.3, 20, true)]
+    public void A_queue_shows_on_a_volume_with_a_high_latency_too(double latencyMs, double stepMs, bool isSlow)
+    {
+        var latency = new DiskLatency();
+        for (var i = 0; i < 3; i++)
+        {
+            latency.NoteStep(began: 0, latencyMs / 1000, isJournal: true, isFull: false);
+        }
+
+        Assert.Equal(isSlow, latency.NoteStep(began: 1, 1 + (stepMs / 1000), isJournal: true, isFull: false) > 0);
+    }
+
+    [Fact]
+    public void A_confirmed_ceiling_of_requests_outlasts_one_stall_but_not_a_lower_cap()
+    {
+        var limit = Usual with { Requests = 2_900 };
+        var ceiling = default(RequestCeiling).After(Usual, Usual.Bytes, now: 10).After(Usual, Usual.Bytes, now: 20);
+
+        ceiling = ceiling.After(new(60e6, 900), Usual.Bytes, now: 60);
+        Assert.Equal(Usual.Requests, ceiling.Raise(limit, mayPass: false));
+
+        ceiling = ceiling.After(new(60e6, 900), Usual.Bytes, now: 61);
+        Assert.Equal(900, ceiling.Raise(limit with { Requests = 800 }, mayPass: false));
+    }
+
     private static ModelDirectory On(ModelVolume volume, double offered = 1e5) =>
         new(volume, TestSeed.Value) { OfferedMegabytes = offered };
 }
