@@ -6,8 +6,8 @@ namespace FastLog.Platform.Sharing;
 /// </summary>
 internal sealed class DiskLatency
 {
-    /// <summary>A step is slow if it takes twice as long as the latency and the jitter together.</summary>
-    private const double SlowFactor = 2;
+    /// <summary>A step is slow if it takes three times the latency, and the jitter.</summary>
+    private const double SlowFactor = 3;
 
     /// <summary>The machine may add this time to any step, and a shorter latency counts as this long too.</summary>
     private const double JitterSeconds = 0.001;
@@ -33,7 +33,7 @@ internal sealed class DiskLatency
         var slowest = Math.Max(seconds, Math.Max(_lastSeconds, _earlierSeconds));
         Seconds = _earlierSeconds > 0 ? Math.Min(Seconds, slowest) : slowest;
         (_lastSeconds, _earlierSeconds) = (Math.Max(seconds, double.Epsilon), _lastSeconds);
-        if (seconds <= SlowFactor * (Math.Max(JitterSeconds, Seconds) + JitterSeconds) && !isFull)
+        if (seconds <= (SlowFactor * Math.Max(JitterSeconds, Seconds)) + JitterSeconds && !isFull)
         {
             return 0;
         }

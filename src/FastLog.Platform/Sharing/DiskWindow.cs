@@ -11,7 +11,7 @@ internal struct DiskWindow
     /// <summary>For how long a commit waited or the device worked for one.</summary>
     public double BusySeconds;
 
-    /// <summary>For how long a step ran that took far longer than the device's latency.</summary>
+    /// <summary>For how long a step ran that took several times the device's latency.</summary>
     public double SlowSeconds;
     public int SlowStepsCount;
 

@@ -201,7 +201,7 @@ internal sealed class LimitMeter(PlannerScale scale)
         // Too few requests would overload the device with second copies, so only a clear finding cuts deep.
         var isClear = _ceiling.HasSameCauseAt(_now) || !seen.HasQueued;
         var lowered = isClear ? requests * share * share : Limit.Requests * share;
-        _ceiling = _ceiling.After(seen.Most with { Requests = requests }, Limit.Bytes, _now);
+        _ceiling = _ceiling.After(seen.Most with { Requests = requests }, Limit, _now);
         Limit = Limit with { Requests = Math.Min(requests, lowered) };
     }
 

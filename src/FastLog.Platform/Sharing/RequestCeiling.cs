@@ -25,19 +25,27 @@ internal readonly record struct RequestCeiling(DiskLimit Rates, double LimitByte
     /// <summary>Requests that run out again within this time have done so on their way back up.</summary>
     private const double RetrySeconds = 4;
 
+    /// <summary>When the requests last ran out, also in a stall that has left the ceiling as it was.</summary>
+    private double LastAt { get; init; } = At;
+
     /// <summary>Whether the requests that run out now did so in the finding before too.</summary>
-    public bool HasSameCauseAt(double now) => Rates.Requests > 0 && now - At < OneCauseSeconds;
+    public bool HasSameCauseAt(double now) => Rates.Requests > 0 && now - LastAt < OneCauseSeconds;
 
     /// <summary>The ceiling after the requests have run out.</summary>
-    public RequestCeiling After(DiskLimit rates, double limitBytes, double now)
+    /// <param name="rates">What the device did.</param>
+    /// <param name="limit">The limit until then.</param>
+    /// <param name="now">The time.</param>
+    public RequestCeiling After(DiskLimit rates, DiskLimit limit, double now)
     {
         var isSame = Math.Max(rates.Requests, Rates.Requests) <= SameFactor * Math.Min(rates.Requests, Rates.Requests);
-        var isRepeated = isSame || (Rates.Requests > 0 && now - At < RetrySeconds);
+        var isRepeated = isSame || (Rates.Requests > 0 && now - LastAt < RetrySeconds);
 
-        // A stall must not erase a confirmed ceiling, or the requests would overshoot it on their way back up.
-        return IsConfirmed && !isRepeated && rates.Requests < Rates.Requests
-            ? this with { At = now }
-            : new(rates, limitBytes, now, isRepeated);
+        // One finding far below a ceiling that still holds is a stall. Without that ceiling, the requests would
+        // overshoot on their way back up.
+        var holds = IsConfirmed && limit.Requests <= SameFactor * Rates.Requests;
+        return holds && !isRepeated && rates.Requests < Rates.Requests
+            ? this with { LastAt = now }
+            : new(rates, limit.Bytes, now, isRepeated);
     }
 
     /// <summary>The requests to try next.</summary>

@@ -415,8 +415,9 @@ public sealed class MeasuredLimitTests
     [Theory]
     [InlineData(0.1, 3.9, false)]
     [InlineData(0.1, 4.1, true)]
-    [InlineData(5.3, 11, false)]
+    [InlineData(5.3, 16, false)]
     [InlineData(5.3, 20, true)]
+    [InlineData(8, 20, false)]
     public void A_queue_shows_on_a_volume_with_a_high_latency_too(double latencyMs, double stepMs, bool isSlow)
     {
         var latency = new DiskLatency();
@@ -431,14 +432,23 @@ public sealed class MeasuredLimitTests
     [Fact]
     public void A_confirmed_ceiling_of_requests_outlasts_one_stall_but_not_a_lower_cap()
     {
-        var limit = Usual with { Requests = 2_900 };
-        var ceiling = default(RequestCeiling).After(Usual, Usual.Bytes, now: 10).After(Usual, Usual.Bytes, now: 20);
+        var stalled = new DiskLimit(60e6, 900);
+        var confirmed = default(RequestCeiling).After(Usual, Usual, now: 10).After(Usual, Usual, now: 20);
 
-        ceiling = ceiling.After(new(60e6, 900), Usual.Bytes, now: 60);
-        Assert.Equal(Usual.Requests, ceiling.Raise(limit, mayPass: false));
+        // The stall does not make the requests wait longer at the ceiling either.
+        var ceiling = confirmed.After(stalled, Usual, now: 60);
+        Assert.Equal((3_000, 20), (ceiling.Raise(Usual with { Requests = 2_900 }, mayPass: false), ceiling.At));
 
-        ceiling = ceiling.After(new(60e6, 900), Usual.Bytes, now: 61);
-        Assert.Equal(900, ceiling.Raise(limit with { Requests = 800 }, mayPass: false));
+        ceiling = ceiling.After(stalled, Usual, now: 61);
+        Assert.Equal(900, ceiling.Raise(Usual with { Requests = 800 }, mayPass: false));
+    }
+
+    [Fact]
+    public void A_stall_does_not_bring_back_a_ceiling_that_the_requests_have_passed()
+    {
+        var confirmed = default(RequestCeiling).After(Usual, Usual, now: 10).After(Usual, Usual, now: 20);
+
+        Assert.False(confirmed.After(new(60e6, 900), Usual with { Requests = 9_000 }, now: 60).IsConfirmed);
     }
 
     private static ModelDirectory On(ModelVolume volume, double offered = 1e5) =>
