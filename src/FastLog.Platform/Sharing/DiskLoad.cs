@@ -12,6 +12,9 @@ internal readonly record struct DiskLoad
     /// <summary>The number of the small commits.</summary>
     public double SmallCommits { get; init; }
 
+    /// <summary>The number of the tiny commits, such as those of offsets and transactions.</summary>
+    public double TinyCommits { get; init; }
+
     /// <summary>The producers' writes that leave no choice: tiny and large commits, and logs without syncs.</summary>
     public DiskCost Fixed { get; init; }
 
@@ -50,6 +53,7 @@ internal readonly record struct DiskLoad
     {
         SmallBytes = double.Lerp(SmallBytes, next.SmallBytes, weight),
         SmallCommits = double.Lerp(SmallCommits, next.SmallCommits, weight),
+        TinyCommits = double.Lerp(TinyCommits, next.TinyCommits, weight),
         Fixed = Fixed + ((next.Fixed - Fixed) * weight),
         BackgroundBytes = double.Lerp(BackgroundBytes, next.BackgroundBytes, weight),
     };

@@ -52,6 +52,9 @@ internal readonly record struct DiskPlan
     /// <summary>How much of the device's time the commits of one round may take.</summary>
     public double RoundSeconds { get; private init; }
 
+    /// <summary>Whether a round takes all commits that wait instead, however long that takes.</summary>
+    public bool HasWholeRounds { get; private init; }
+
     /// <summary>A step is late after the length of a round, and a piece before its writes and before its syncs.
     /// </summary>
     public double LateSeconds { get; private init; }
@@ -114,6 +117,10 @@ internal readonly record struct DiskPlan
             Math.Max(ShortRoundSeconds - takenSeconds, RoundLatencies * load.LatencySeconds),
             movesCommits ? RoundRequests / usable.Requests : 0);
         var rate = limit.Bytes > 0 ? limit.Bytes : load.BestBytes;
+
+        // Where syncs are dear, short rounds cost rate. That pays only if other work gets to the device between them.
+        var areSyncsDear = limit.Bytes > scale.SmallCommitBytesMax * limit.Requests;
+        var hasNeighbours = load.TinyCommits >= 1 || busyCount > BusyShareMin || isAnyUrgent;
         return new DiskPlan
         {
             Limit = usable,
@@ -121,6 +128,7 @@ internal readonly record struct DiskPlan
             MovesCommits = movesCommits,
             AtOnceBytesMax = movesCommits ? scale.MovedCommitBytesMin - 1 : scale.SmallCommitBytesMax,
             RoundSeconds = roundSeconds * Math.Max(1, load.RoundFactor),
+            HasWholeRounds = areSyncsDear && !hasNeighbours,
             LateSeconds = roundSeconds + (2 * takenSeconds),
             ForCommits = needs.LeftByBackground,
             CachedFrom = areRequestsScarce ? ChooseCached(needs, backlogs, settings)

@@ -29,6 +29,9 @@ internal struct RoundSplit(in DiskPlan plan, PlannerScale scale, bool isJournalA
 
     public int SmallCommitsCount { get; private set; }
 
+    /// <summary>The commits that have records, but too few to gain anything by waiting.</summary>
+    public int TinyCommitsCount { get; private set; }
+
     /// <summary>The bytes of the small commits that went to their segments.</summary>
     public long MovedBytes { get; private set; }
 
@@ -49,6 +52,7 @@ internal struct RoundSplit(in DiskPlan plan, PlannerScale scale, bool isJournalA
         if (sizeInBytes < scale.MovedCommitBytesMin)
         {
             Fixed += isJournalApart ? DiskCost.OfStream(sizeInBytes, scale) : cost;
+            TinyCommitsCount += sizeInBytes > 0 ? 1 : 0;
         }
         else
         {

@@ -46,7 +46,9 @@ internal sealed class RoundQueue(PlannerScale scale)
     public void Take(in DiskPlan plan, List<Commit> round)
     {
         var (smallSeconds, largeSeconds) = Weigh(plan);
-        var seconds = Math.Max(plan.RoundSeconds, (SmallShareMin * smallSeconds) + (LargeShareMin * largeSeconds));
+        var seconds = plan.HasWholeRounds
+            ? double.MaxValue
+            : Math.Max(plan.RoundSeconds, (SmallShareMin * smallSeconds) + (LargeShareMin * largeSeconds));
         if (smallSeconds + largeSeconds > seconds)
         {
             _waiting.Sort(static (one, other) => one.Due.CompareTo(other.Due));

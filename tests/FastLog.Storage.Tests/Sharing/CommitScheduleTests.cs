@@ -56,6 +56,26 @@ public sealed class CommitScheduleTests : IScheduledJournal
     }
 
     [Theory]
+    [InlineData(0, 100, 100)]
+    [InlineData(10, 50, 51)]
+    public void Where_syncs_are_dear_only_tiny_commits_keep_the_rounds_short(int tinyCount, int countMin, int countMax)
+    {
+        _device.Assume(new(125e6, 1_000));
+        var load = new RoundSplit(_device.Plan, PlannerScale.Real);
+        for (var i = 0; i < tinyCount; i++)
+        {
+            load.AddJournaled(200);
+        }
+
+        _device.NoteRound(load);
+        _time.TryStep(end: 2);
+        _device.Advance();
+        AddMany(500_000);
+
+        Assert.InRange(Begin().Commits.Count, countMin, countMax);
+    }
+
+    [Theory]
     [InlineData(16_000, 80_000)]
     [InlineData(500_000, 80_000)]
     [InlineData(500_000, 16_000)]
