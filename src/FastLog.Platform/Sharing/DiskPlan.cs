@@ -16,9 +16,11 @@ internal readonly record struct DiskPlan
     /// <summary>Too many requests cost three times as much rate as too few, so the plan stays below the cap.</summary>
     private const double RequestsShare = 0.96;
 
-    /// <summary>Writing once must save this share of the load's cost, or it is not worth its latency. An urgent
-    /// backlog is glad of a fifth of that.</summary>
-    private const double GainMin = 0.05;
+    /// <summary>
+    /// Writing once must save this share of the load's cost. That is more than <see cref="LimitEvidence.Tolerance"/>,
+    /// which its syncs may cost without being noticed. An urgent backlog is glad of a tenth of that.
+    /// </summary>
+    private const double GainMin = 0.1;
 
     /// <summary>Producers that need more of the device than this cannot spare requests for a late reader.</summary>
     private const double CachingShareMax = 0.8;
@@ -105,7 +107,7 @@ internal readonly record struct DiskPlan
         var isFull = limit.Bytes > 0
             && (isAnyUrgent || staysFull || (needs.WithJournal + needs.Background).ShareOf(needs.Limit) > FullShare);
         var writesOnce = isFull && !load.IsJournalApart;
-        var movesCommits = writesOnce && needs.Gain > (isAnyUrgent ? GainMin / 5 : GainMin);
+        var movesCommits = writesOnce && needs.Gain > (isAnyUrgent ? GainMin / 10 : GainMin);
         var isRateHigh = load.RecordBytes
             >= settings.DirectBytesPerSecondMin * (load.LacksCores ? 0.25 : before.IsRateHigh ? 0.7 : 1);
         var areRequestsScarce = movesCommits || (writesOnce && (load.IsSaturated || load.ProbeRequests is not null))
