@@ -31,6 +31,9 @@ internal readonly record struct DiskPlan
     /// <summary>A round waits twice for the device's latency, so it takes work for so many of them.</summary>
     private const double RoundLatencies = 3;
 
+    /// <summary>A round that takes so many latencies has also waited for a cap of the device.</summary>
+    private const double LateLatencies = 2.6;
+
     /// <summary>Each round has a few requests of its own, so it takes work for at least so many.</summary>
     private const double RoundRequests = 8;
 
@@ -57,7 +60,7 @@ internal readonly record struct DiskPlan
     /// <summary>Whether a round takes all commits that wait instead, however long that takes.</summary>
     public bool HasWholeRounds { get; private init; }
 
-    /// <summary>A step is late after the length of a round, and a piece before its writes and before its syncs.
+    /// <summary>A step is late after about the length of a round, and a piece before its writes and before its syncs.
     /// </summary>
     public double LateSeconds { get; private init; }
 
@@ -115,9 +118,9 @@ internal readonly record struct DiskPlan
 
         // Steps leave room for a piece of background work, so the device holds no more beside it.
         var takenSeconds = load.IsJournalApart ? 0 : Math.Min(1, busyCount) * TurnPlan.PieceSeconds;
-        var roundSeconds = Math.Max(
-            Math.Max(ShortRoundSeconds - takenSeconds, RoundLatencies * load.LatencySeconds),
-            movesCommits ? RoundRequests / usable.Requests : 0);
+        var shortSeconds = Math.Max(
+            ShortRoundSeconds - takenSeconds, movesCommits ? RoundRequests / usable.Requests : 0);
+        var roundSeconds = Math.Max(shortSeconds, RoundLatencies * load.LatencySeconds);
         var rate = limit.Bytes > 0 ? limit.Bytes : load.BestBytes;
 
         // Where syncs are dear, short rounds cost rate. That pays only if other work gets to the device between them.
@@ -131,7 +134,7 @@ internal readonly record struct DiskPlan
             AtOnceBytesMax = movesCommits ? scale.MovedCommitBytesMin - 1 : scale.SmallCommitBytesMax,
             RoundSeconds = roundSeconds * Math.Max(1, load.RoundFactor),
             HasWholeRounds = areSyncsDear && !hasNeighbours,
-            LateSeconds = roundSeconds + (2 * takenSeconds),
+            LateSeconds = Math.Max(shortSeconds, LateLatencies * load.LatencySeconds) + (2 * takenSeconds),
             ForCommits = needs.LeftByBackground,
             CachedFrom = areRequestsScarce ? ChooseCached(needs, backlogs, settings)
                 : isRateHigh ? Readers.Expected : Readers.None,

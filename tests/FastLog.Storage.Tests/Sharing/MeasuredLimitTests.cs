@@ -429,6 +429,19 @@ public sealed class MeasuredLimitTests
         Assert.Equal(isSlow, latency.NoteStep(began: 1, 1 + (stepMs / 1000), isJournal: true, isFull: false) > 0);
     }
 
+    // With too many requests in its plan, such a volume answers rounds only a little later and moves fewer bytes.
+    [Fact]
+    public void A_volume_with_a_high_latency_shows_that_the_plan_has_too_many_requests()
+    {
+        var directory = On(new(125, 3_000, latencyMs: 5));
+        directory.Device.Assume(Usual with { Requests = 3_900 });
+
+        directory.Run(seconds: 10);
+
+        Assert.Contains(directory.Device.LimitNotes, note => note.Evidence.Finding == LimitFinding.TooManyRequests);
+        Assert.InRange(directory.Run(seconds: 20).Megabytes, 85, 125);
+    }
+
     [Fact]
     public void A_confirmed_ceiling_of_requests_outlasts_one_stall_but_not_a_lower_cap()
     {
