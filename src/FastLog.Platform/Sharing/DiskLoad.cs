@@ -12,9 +12,6 @@ internal readonly record struct DiskLoad
     /// <summary>The number of the small commits.</summary>
     public double SmallCommits { get; init; }
 
-    /// <summary>The number of the tiny commits, such as those of offsets and transactions.</summary>
-    public double TinyCommits { get; init; }
-
     /// <summary>The producers' writes that leave no choice: tiny and large commits, and logs without syncs.</summary>
     public DiskCost Fixed { get; init; }
 
@@ -36,6 +33,9 @@ internal readonly record struct DiskLoad
     /// </summary>
     public int RoundFactor { get; init; }
 
+    /// <summary>Whether there were tiny commits, such as those of offsets and transactions.</summary>
+    public bool HasTinyCommits { get; init; }
+
     /// <summary>Whether commits have queued for the device.</summary>
     public bool IsSaturated { get; init; }
 
@@ -53,7 +53,6 @@ internal readonly record struct DiskLoad
     {
         SmallBytes = double.Lerp(SmallBytes, next.SmallBytes, weight),
         SmallCommits = double.Lerp(SmallCommits, next.SmallCommits, weight),
-        TinyCommits = double.Lerp(TinyCommits, next.TinyCommits, weight),
         Fixed = Fixed + ((next.Fixed - Fixed) * weight),
         BackgroundBytes = double.Lerp(BackgroundBytes, next.BackgroundBytes, weight),
     };

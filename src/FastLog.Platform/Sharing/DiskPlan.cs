@@ -124,8 +124,8 @@ internal readonly record struct DiskPlan
         var rate = limit.Bytes > 0 ? limit.Bytes : load.BestBytes;
 
         // Where syncs are dear, short rounds cost rate. That pays only if other work gets to the device between them.
-        var areSyncsDear = limit.Bytes > scale.SmallCommitBytesMax * limit.Requests;
-        var hasNeighbours = load.TinyCommits >= 1 || busyCount > BusyShareMin || isAnyUrgent;
+        var areSyncsDear = limit.Bytes > LimitEvidence.SwingMax * scale.SmallCommitBytesMax * limit.Requests;
+        var hasNeighbours = load.HasTinyCommits || busyCount > BusyShareMin || isAnyUrgent;
         return new DiskPlan
         {
             Limit = usable,

@@ -45,7 +45,6 @@ internal struct DiskWindow
     private long _recordBytes;
     private long _smallBytes;
     private long _smallCommitsCount;
-    private long _tinyCommitsCount;
     private long _onceBytes;
     private long _journaledBytes;
     private bool _lacksRequests;
@@ -66,7 +65,6 @@ internal struct DiskWindow
         (_cost, _fixed, _recordBytes) = (_cost + round.Cost, _fixed + round.Fixed, _recordBytes + round.RecordBytes);
         _smallBytes += round.SmallBytes;
         _smallCommitsCount += round.SmallCommitsCount;
-        _tinyCommitsCount += round.TinyCommitsCount;
         _onceBytes += round.MovedBytes;
         _journaledBytes += round.JournaledBytes;
         _lacksRequests |= round.LacksRequests;
@@ -97,7 +95,6 @@ internal struct DiskWindow
             RecordBytes = _recordBytes / Seconds,
             SmallBytes = _smallBytes / Seconds,
             SmallCommits = _smallCommitsCount / Seconds,
-            TinyCommits = _tinyCommitsCount / Seconds,
             Fixed = (ofProducers + DiskCost.OfStream(UnsyncedBytes, scale)) * (1 / Seconds),
             BackgroundBytes = (BackgroundBytes + copiedBytes) / Seconds,
         };

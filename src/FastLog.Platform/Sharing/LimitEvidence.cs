@@ -16,6 +16,10 @@ internal readonly record struct LimitEvidence
     /// <summary>Requests are only estimated, so this share of a cap counts as all of them.</summary>
     private const double UsedRequestsShare = 0.8;
 
+    /// <summary>Unused requests rise to so many times their guess, where commits of 10 KB gain enough by them.
+    /// </summary>
+    private const double UnusedFactorMax = 1.5;
+
     /// <summary>The limit before these windows.</summary>
     public DiskLimit Limit { get; init; }
 
@@ -96,7 +100,7 @@ internal readonly record struct LimitEvidence
     // Requests that the plan has not yet used prove nothing. A plan that moves no commit may have too few to begin.
     private bool UsesRequests => WroteOnce
         ? Median.Requests >= UsedRequestsShare * Limit.Requests
-        : Limit.Requests < SwingMax * new DiskLimit(Limit.Bytes, Requests: 0).WithGuess().Requests;
+        : Limit.Requests < UnusedFactorMax * new DiskLimit(Limit.Bytes, Requests: 0).WithGuess().Requests;
 
     // Large commits that queue at the configured requests say nothing about the bytes.
     private bool ShowsCap => (IsFilled || Most.Bytes < SwingMax * Least.Bytes)

@@ -29,8 +29,8 @@ internal struct RoundSplit(in DiskPlan plan, PlannerScale scale, bool isJournalA
 
     public int SmallCommitsCount { get; private set; }
 
-    /// <summary>The commits that have records, but too few to gain anything by waiting.</summary>
-    public int TinyCommitsCount { get; private set; }
+    /// <summary>Whether a commit has records, but too few to gain anything by waiting.</summary>
+    public bool HasTinyCommit { get; private set; }
 
     /// <summary>The bytes of the small commits that went to their segments.</summary>
     public long MovedBytes { get; private set; }
@@ -52,7 +52,7 @@ internal struct RoundSplit(in DiskPlan plan, PlannerScale scale, bool isJournalA
         if (sizeInBytes < scale.MovedCommitBytesMin)
         {
             Fixed += isJournalApart ? DiskCost.OfStream(sizeInBytes, scale) : cost;
-            TinyCommitsCount += sizeInBytes > 0 ? 1 : 0;
+            HasTinyCommit |= sizeInBytes > 0;
         }
         else
         {
@@ -66,6 +66,7 @@ internal struct RoundSplit(in DiskPlan plan, PlannerScale scale, bool isJournalA
     {
         var cost = DiskCost.ToSegment(sizeInBytes, scale, isCached);
         (Cost, Fixed, RecordBytes) = (Cost + cost, Fixed + cost, RecordBytes + sizeInBytes);
+        HasTinyCommit |= sizeInBytes > 0 && sizeInBytes < scale.MovedCommitBytesMin;
     }
 
     /// <summary>Sends a small commit to its segment if that shortens the round. The largest is offered first.</summary>

@@ -429,6 +429,20 @@ public sealed class MeasuredLimitTests
         Assert.Equal(isSlow, latency.NoteStep(began: 1, 1 + (stepMs / 1000), isJournal: true, isFull: false) > 0);
     }
 
+    // Both copies would take 140 MB/s, and the guess of the requests is too low for a gain.
+    [Fact]
+    public void Batches_of_12_KB_find_the_requests_that_make_writing_once_worthwhile()
+    {
+        var directory = new ModelDirectory(new(125, 3_000), TestSeed.Value)
+        {
+            BatchBytes = 12_000,
+            OfferedMegabytes = 70,
+        };
+        directory.Run(seconds: 20);
+
+        Assert.InRange(directory.Run(seconds: 20).Megabytes, 68, 72);
+    }
+
     // With too many requests in its plan, such a volume answers rounds only a little later and moves fewer bytes.
     [Fact]
     public void A_volume_with_a_high_latency_shows_that_the_plan_has_too_many_requests()
