@@ -48,6 +48,8 @@ public sealed class ShareClusterTests : IAsyncLifetime
         coordinator.Join("g", "jobs", partitions: 3);
         if (shareVersion > 0)
         {
+            // A feature's level changes only when all controllers have registered, which they do apart from brokers.
+            Wait.Until(() => _nodes.Running.All(node => node.Image.Controllers.Count == 3));
             admin.SetShareVersion(shareVersion);
         }
 

@@ -57,7 +57,8 @@ internal static class ShareRequests
         var request = new UpdateFeaturesRequest { TimeoutMs = 30_000 };
         request.FeatureUpdates.Add(
             new() { Feature = "share.version", MaxVersionLevel = level, UpgradeType = (sbyte)(level > 0 ? 1 : 2) });
-        Assert.Equal(ErrorCode.None, client.Send(request, 2).ErrorCode);
+        var response = client.Send(request, 2);
+        Assert.True(response.ErrorCode == ErrorCode.None, $"{response.ErrorCode}: {response.ErrorMessage}");
     }
 
     /// <summary>The start offset and the lag of each partition that a group has state for, as in "3+2 0+5".</summary>
