@@ -46,7 +46,7 @@ def check_three_voters():
     run(*shell.inside("fastlog", "topic", "create", "orders", "-b", "node1.test:9092", "--partitions", "6",
                       "--replication-factor", "3"))
 
-    load = Load(shell.inside("fastlog", "produce", "orders", "-b", "node1.test:9092"))
+    load = Load(shell.inside("fastlog", "produce", "orders", "-b", "node1.test:9092"), earlier=[])
     until("FastLog's producer is at work", client.consume)
 
     vanish(nodes[1])
