@@ -1,11 +1,13 @@
 """Stands in for scheduler, kubelet, DNS and kube-proxy, as far as the chart's pods need them."""
 import base64
 import contextlib
+import json
 import os
 import signal
 import ssl
 import time
 import traceback
+import urllib.error
 import urllib.request
 
 from kubernetes import ZONES
@@ -160,6 +162,13 @@ class Pod:
                 return True
         except OSError:
             return False
+
+    def fails_check(self, name):
+        try:
+            with urllib.request.urlopen(f"http://{self.host.address}:{self.port('http')}/health", timeout=30):
+                return False
+        except urllib.error.HTTPError as answer:
+            return any(check["name"] == name and check["status"] == "failed" for check in json.load(answer)["checks"])
 
     def report(self, is_ready):
         if is_ready != self.reported:
