@@ -109,7 +109,8 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
         ? new Hang(World, this, _environment!, crewOf)
         : throw new InvalidOperationException($"node {this} hangs already");
 
-    public override void EndHang() => Hang?.End();
+    // A paused machine runs its overdue timers first, and one of them may begin the next hang of a series.
+    public override void EndHang() => Do(BootsCount, () => Hang?.End());
 
     /// <summary>What <c>cluster skip-damage</c> asks of a leader.</summary>
     public void SkipDamage(TopicPartition partition, long firstOffset, long endOffset) =>

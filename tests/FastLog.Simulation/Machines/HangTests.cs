@@ -51,6 +51,25 @@ public sealed class HangTests
             Assert.True(_lock.TryEnter());
         }));
 
+    [Fact]
+    public void A_series_of_hangs_is_ended_on_a_paused_machine_too() => Assert.Null(FindFailure(broker =>
+    {
+        var first = new DeviceHang(NodeMachine.Root).Strike(broker);
+        broker.After(10, () =>
+        {
+            first.End();
+            new DeviceHang(NodeMachine.Root).Strike(broker);
+        });
+        broker.Pause(100);
+        _world.Wait(50);
+
+        broker.EndHang();
+        _world.Wait(100);
+
+        Assert.True(first.IsOver);
+        Assert.Null(broker.Hang);
+    }));
+
     private static void RunOnPool(NodeMachine broker, Action work) =>
         broker.After(0, () => _ = NodeEnvironment.Current.Run(work));
 
