@@ -143,6 +143,7 @@ internal sealed class LagWatch
             Lag = offset.ShareLag ?? reading.Lag,
             CommitAgeMs = offset.CommitAgeMs,
             IsAbandoned = offset.IsAbandoned,
+            IsGroupEmpty = offset.IsGroupEmpty,
             IsUncommitted = offset.IsUncommitted,
             Expired = offset.IsUncommitted ? 0 : reading.Expired,
         }
@@ -166,6 +167,7 @@ internal sealed class LagWatch
         _coordinators.Groups.LookAtEachGroup((shard, group) =>
         {
             var (members, hasRoom) = (shard.Groups.Find(group), _offsets.Count < UnreadRecords.PositionsMax);
+            var isEmpty = members?.IsEmpty != false;
             foreach (var (topic, ofTopic) in shard.Offsets.Find(group)?.Topics.AsEnumerable() ?? [])
             {
                 var isAbandoned = members?.IsSubscribedTo(topic) != true;
@@ -176,7 +178,7 @@ internal sealed class LagWatch
                     {
                         var position = new Position(topic, index, committed.Offset);
                         var ageMs = Math.Max(0, wallMs - committed.CommitTimestampMs);
-                        _offsets.Add(new(group, position, ageMs, ShareLag: null, isAbandoned));
+                        _offsets.Add(new(group, position, ageMs, ShareLag: null, isAbandoned, isEmpty));
                     }
                 }
             }
@@ -204,5 +206,6 @@ internal sealed class LagWatch
         long CommitAgeMs,
         long? ShareLag,
         bool IsAbandoned = false,
+        bool IsGroupEmpty = false,
         bool IsUncommitted = false);
 }

@@ -32,12 +32,16 @@ internal sealed class PartitionCourse
     private long _movedAtMs;
     private long _expired;
     private bool _wasStalled;
+    private bool _wasGroupEmpty;
 
     // When it last had no lag, or committed without being late; null if it has been late since.
     private long? _onTimeAtMs;
 
     // Since when records have surely waited for the offset to move.
     private long? _waitingSinceMs;
+
+    // When members first came to an empty group during that wait. A member that keeps restarting must not renew it.
+    private long? _joinedAtMs;
 
     public PartitionCourse(long nowMs, LagReading first)
     {
@@ -78,7 +82,9 @@ internal sealed class PartitionCourse
         // Without a commit, nobody can know whether the member wants the records from before it got the partition.
         var isOwed = !reading.IsUncommitted || reading.End > _firstEnd;
         var waitedMs = nowMs - _waitingSinceMs;
-        var isStalled = isOwed && waitedMs > Math.Max(StalledMsMin, patienceMs);
+        // New members are not to blame for the time before they came.
+        var blamedMs = reading.IsGroupEmpty ? waitedMs : nowMs - (_joinedAtMs ?? _waitingSinceMs);
+        var isStalled = isOwed && blamedMs > Math.Max(StalledMsMin, patienceMs);
         FollowRest(nowMs, reading, isStalled, pauseMs);
         if (reading.Lag == 0)
         {
@@ -156,7 +162,10 @@ internal sealed class PartitionCourse
         }
 
         _waitingSinceMs = reading.IsWaiting ? _waitingSinceMs ?? nowMs : null;
-        (_offset, IsUncommitted) = (offset, reading.IsUncommitted);
+        _joinedAtMs = hasMoved || !reading.IsWaiting ? null
+            : _wasGroupEmpty && !reading.IsGroupEmpty ? _joinedAtMs ?? nowMs
+            : _joinedAtMs;
+        (_offset, IsUncommitted, _wasGroupEmpty) = (offset, reading.IsUncommitted, reading.IsGroupEmpty);
     }
 
     /// <summary>While the group is stalled or loses records, there is no commit to wait for: each reading counts.

@@ -60,6 +60,30 @@ public sealed class LagCourseTests
     }
 
     [Fact]
+    public void Members_that_come_to_a_resting_group_get_the_whole_time_for_a_commit()
+    {
+        Assert.Equal(Trend.Stalled, Run(120, _ => 7000, WithoutMembers)[^1].Trend);
+
+        Assert.All(Run(105, _ => 7000), outlook => Assert.Equal((Trend.Steady, null), (outlook.Trend, outlook.Stall)));
+        Assert.Equal((new Position("t", 0, 7000), 225_000), Run(15, _ => 7000)[0].Stall);
+    }
+
+    [Fact]
+    public void A_member_that_keeps_restarting_gets_that_time_once_for_each_offset()
+    {
+        Run(120, _ => 7000, WithoutMembers);
+        for (var i = 0; i < 4; i++)
+        {
+            Assert.Null(Run(15, _ => 7000)[0].Stall);
+            Assert.Equal(Trend.Stalled, Run(15, _ => 7000, WithoutMembers)[0].Trend);
+        }
+
+        Assert.Equal(Trend.Stalled, Run(15, _ => 7000)[0].Trend);
+        Assert.Equal(Trend.Stalled, Run(120, _ => 8000, WithoutMembers)[^1].Trend);
+        Assert.Null(Run(15, _ => 8000)[0].Stall);
+    }
+
+    [Fact]
     public void An_old_commit_shows_a_stall_at_once_but_not_after_a_time_without_lag()
     {
         var waiting = new LagReading(new("t", 0, 5), 1, AgeMs: 500_000) { CommitAgeMs = 900_000 };
@@ -235,6 +259,8 @@ public sealed class LagCourseTests
             _course.Add(1000 * _second, readings);
         }));
     }
+
+    private static LagReading WithoutMembers(LagReading reading) => reading with { IsGroupEmpty = true };
 
     private LagReading At(int index, long offset) => new(new("t", index, offset), (100 * _second) - offset, AgeMs: 1);
 
