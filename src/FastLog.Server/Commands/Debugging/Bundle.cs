@@ -35,7 +35,11 @@ internal sealed class Bundle
         catch (Exception e) when (CommandLine.ExitCodeOf(e) is not null
             || e is KafkaException or HttpRequestException or TimeoutException or Win32Exception)
         {
-            _missing.Add($"{name}: {e.Message}");
+            // The runtime's own message for a failed handshake only points to the inner exception.
+            var cause = e is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }
+                ? e.GetBaseException()
+                : e;
+            _missing.Add($"{name}: {cause.Message}");
             return false;
         }
     }

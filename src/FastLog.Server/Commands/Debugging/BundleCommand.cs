@@ -87,7 +87,7 @@ internal static class BundleCommand
         http ??= config?.HttpListeners is [var first, ..]
             ? (first with { Host = Reachable(first.Host) }).ToString()
             : null;
-        await NodePages.AddAsync(bundle, http, options?.Security.Sasl, cancellationToken).ConfigureAwait(false);
+        await NodePages.AddAsync(bundle, http, options?.Security, cancellationToken).ConfigureAwait(false);
         if (options is not null)
         {
             await ClusterAnswers.AddAsync(bundle, options, cancellationToken).ConfigureAwait(false);

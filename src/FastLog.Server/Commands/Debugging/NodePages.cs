@@ -1,6 +1,8 @@
 using System.Net;
 using System.Text;
+using FastLog.Security;
 using FastLog.Security.Authentication;
+using FastLog.Security.Tls;
 
 namespace FastLog.Server.Commands.Debugging;
 
@@ -11,10 +13,8 @@ internal static class NodePages
 
     /// <summary>Adds them. HTTP is not encrypted, so the client's password goes only to this machine.</summary>
     public static async Task AddAsync(
-        Bundle bundle, string? address, SaslClientOptions? sasl, CancellationToken cancellationToken)
+        Bundle bundle, string? address, ClientSecurity? security, CancellationToken cancellationToken)
     {
-        using var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
-        using var client = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
         await bundle.AddAsync("metrics.txt", () => GetAsync("/metrics")).ConfigureAwait(false);
         await bundle.AddAsync("health.json", () => GetAsync("/health")).ConfigureAwait(false);
 
@@ -25,8 +25,15 @@ internal static class NodePages
                 throw new FormatException("no HTTP address is known; give one such as --http http://127.0.0.1:9644");
             }
 
+            using var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
+            if (root.Scheme == "https")
+            {
+                handler.SslOptions = TlsClientChannels.ForHttps(security?.Tls ?? new TlsClientOptions());
+            }
+
+            using var client = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
             using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(root, path));
-            if ((root.IsLoopback || root.Scheme == "https") && sasl?.JaasConfig is { } jaas
+            if ((root.IsLoopback || root.Scheme == "https") && security?.Sasl?.JaasConfig is { } jaas
                 && JaasLogin.Parse(jaas.Value) is var login && login.Find("password") is { } password)
             {
                 var pair = Encoding.UTF8.GetBytes($"{login.Find("username")}:{password}");

@@ -27,7 +27,8 @@ public sealed class BundleTests : IDisposable
         Write("vault.properties", "tokens=planted-for-tokens");
         var now = DateTimeOffset.UtcNow;
         using var authority = CertificateAuthority.Create("CN=authority", now.AddDays(1));
-        using var own = authority.Issue("CN=node", ["localhost"], now.AddMinutes(-10), now.AddHours(1));
+        using var own = authority.Issue("CN=node", ["localhost", "127.0.0.1"], now.AddMinutes(-10), now.AddHours(1));
+        Write("ca.pem", authority.Certificate.ExportCertificatePem());
         File.WriteAllBytes($"{_scratch.Path}/node.p12", own.Export(X509ContentType.Pkcs12, "planted-for-a-store"));
         Write(
             "server.properties",
@@ -107,6 +108,41 @@ public sealed class BundleTests : IDisposable
     }
 
     [Fact]
+    public async Task The_https_port_is_trusted_with_the_store_of_the_client()
+    {
+        Write(
+            "server.properties",
+            $"listeners=SASL_PLAINTEXT://127.0.0.1:{_ports[0]},PLAINTEXT://127.0.0.1:{_ports[1]},"
+                + $"SASL_SSL://127.0.0.1:{_ports[3]}",
+            $"listener.name.sasl_ssl.plain.sasl.jaas.config={Plain} user_alice=\"planted login\";",
+            $"http.listeners=https://127.0.0.1:{_ports[2]}");
+        Write("client.properties", "security.protocol=SASL_SSL");
+        using var broker = _shell.Start("fastlog server server.properties");
+        try
+        {
+            while (await broker.StandardError.ReadLineAsync(Wait.Timeout()) is var line
+                && !line!.Contains(" ready on ", StringComparison.Ordinal))
+            {
+                Assert.DoesNotContain("FATAL", line, StringComparison.Ordinal);
+            }
+
+            var distrusting = await GatherAsync();
+            Write("client.properties", "ssl.truststore.type=PEM", "ssl.truststore.location=ca.pem");
+            var trusting = await GatherAsync();
+
+            Assert.Matches("metrics.txt: .*certificate", distrusting["missing.txt"]);
+            Assert.DoesNotMatch("metrics.txt|health.json", trusting["missing.txt"]);
+            Assert.Contains("fastlog_ready", trusting["metrics.txt"], StringComparison.Ordinal);
+            Assert.Contains("\"checks\"", trusting["health.json"], StringComparison.Ordinal);
+        }
+        finally
+        {
+            broker.Kill();
+            await broker.WaitForExitAsync();
+        }
+    }
+
+    [Fact]
     public async Task Without_a_broker_the_rest_is_gathered()
     {
         var files = await GatherAsync();
@@ -118,6 +154,7 @@ public sealed class BundleTests : IDisposable
 
     private async Task<Dictionary<string, string>> GatherAsync()
     {
+        File.Delete(Path.Combine(_scratch.Path, "b.tar.gz"));
         var (exitCode, output, errors) = await _shell.RunAsync(
             "fastlog debug bundle server.properties --command-config client.properties --log old.log -f b.tar.gz");
         Assert.True(exitCode == 0, errors);
@@ -144,6 +181,7 @@ public sealed class BundleTests : IDisposable
         return files;
     }
 
+    // Adds to the file, so that a test can override a key.
     private void Write(string name, params string[] lines) =>
-        File.WriteAllLines(Path.Combine(_scratch.Path, name), lines);
+        File.AppendAllLines(Path.Combine(_scratch.Path, name), lines);
 }
