@@ -151,8 +151,15 @@ internal sealed partial class FollowerReplica
         }
     }
 
-    private void RestartAt(long offset, ReadOnlyMemory<byte> producerSnapshot = default) =>
-        Cut(offset, () => Log.TruncateFullyAndStartAt(offset, producerSnapshot));
+    private void RestartAt(long offset, ReadOnlyMemory<byte> producerSnapshot = default)
+    {
+        _logger.LogInformation(
+            "{Partition}: emptying the log, to follow the leader from offset {Offset} on; it ended at {End}",
+            this,
+            offset,
+            Log.LogEndOffset);
+        Cut(() => Log.TruncateFullyAndStartAt(offset, producerSnapshot));
+    }
 
     /// <summary>Cuts the log, but takes nothing committed unless an unclean election was decided since.</summary>
     /// <param name="offset">Where to cut.</param>
@@ -188,7 +195,13 @@ internal sealed partial class FollowerReplica
             CommittedCut.Report(Replica, _context, _logger, (offset, highWatermark), folder, isOlderCopy);
         }
 
-        Cut(offset, () => Log.TruncateTo(offset));
+        _logger.LogInformation(
+            "{Partition}: truncating the log to {Offset}, to match leader epoch {Epoch}; it ended at {End}",
+            this,
+            offset,
+            _state.LeaderEpoch,
+            Log.LogEndOffset);
+        Cut(() => Log.TruncateTo(offset));
     }
 
     private void Refuse(long offset, long highWatermark)
@@ -206,14 +219,8 @@ internal sealed partial class FollowerReplica
         _context.ReportSoon();
     }
 
-    private void Cut(long offset, Action cut)
+    private void Cut(Action cut)
     {
-        _logger.LogInformation(
-            "{Partition}: truncating the log to {Offset}, to match leader epoch {Epoch}; it ended at {End}",
-            this,
-            offset,
-            _state.LeaderEpoch,
-            Log.LogEndOffset);
         var highWatermark = Partition.HighWatermark;
         AtDisk(() =>
         {

@@ -103,10 +103,15 @@ internal sealed class ProduceRun(ProducerOptions options) : IDeliveryHandler
         }
 
         Interlocked.Add(ref _recordsFailed, report.RecordsCount);
-        Interlocked.CompareExchange(
-            ref _failure,
-            $"{report.Topic}-{report.Partition}: {report.ErrorMessage ?? report.ErrorCode.Message()} ({report.ErrorCode.Name()})",
-            null);
+        Interlocked.CompareExchange(ref _failure, FailureOf(report), null);
+    }
+
+    /// <summary>Names the error code once: the text of a request that failed as a whole has it already.</summary>
+    internal static string FailureOf(in DeliveryReport report)
+    {
+        var (text, code) = (report.ErrorMessage ?? report.ErrorCode.Message(), $" ({report.ErrorCode.Name()})");
+        var hasCode = text.Contains(code, StringComparison.Ordinal);
+        return $"{report.Topic}-{report.Partition}: {text}{(hasCode ? "" : code)}";
     }
 
     private static ReadOnlySpan<byte> Encoded(

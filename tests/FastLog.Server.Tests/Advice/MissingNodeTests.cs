@@ -85,7 +85,8 @@ public sealed class MissingNodeTests
         await cluster.UntilAdvisedAsync("quorum", "Start node 3 before you stop another controller");
         await cluster.RunAsync("cluster quorum");
         // Node 1 is named too until it has fetched from a new leader, and whenever it stalls for two seconds.
-        string[] advice = ["Wait until these have caught up: 3.", "Wait until their other replicas are in sync."];
+        string[] advice =
+            ["Start these if they are down, and let them catch up: 3.", "Wait until their other replicas are in sync."];
         await cluster.UntilAsync(
             async () => (await MayStopAsync()).Checks,
             checks => checks.Select(check => check.Advice).OfType<string>().SequenceEqual(advice));

@@ -33,8 +33,8 @@ internal sealed class StopChecks(int nodeId, IReadOnlyCollection<int> away)
         var (left, majority) = (others.Count - behind.Count, (quorum.Voters.Count / 2) + 1);
         var reason = $"{left} of {quorum.Voters.Count} controllers would be left in sync, and {majority} are needed";
         return left >= majority ? HealthCheck.Ok(Name, reason)
-            : behind.Count > 0
-                ? HealthCheck.Failed(Name, reason, $"Wait until these have caught up: {HealthCheck.Some(behind)}.")
+            : behind.Count > 0 ? HealthCheck.Failed(
+                Name, reason, $"Start these if they are down, and let them catch up: {HealthCheck.Some(behind)}.")
             : HealthCheck.Warning(Name, reason, "Metadata cannot change while the node is down. Run three voters.");
     }
 
