@@ -72,8 +72,8 @@ public sealed record HealthReport(
         ? OkByMetadata(facts, "controller", $"node {facts.ControllerId} is the active controller")
         : HealthCheck.Failed("controller", $"no active controller is known{MissedIn(facts)}", ReachControllers);
 
-    // Without a majority no new epoch begins, so a node goes on knowing a controller that is gone. It stays ready,
-    // since it still serves its partitions.
+    // Without a majority no new epoch begins, so a follower goes on knowing a controller that is gone. It stays
+    // ready, since it still serves its partitions.
     private static HealthCheck[] Quorum(NodeFacts facts)
     {
         var reason = $"controller {facts.ControllerId} does not answer{MissedIn(facts)}";

@@ -13,7 +13,9 @@ def check_probes():
     kubelet.crash("fastlog-1")
     until("pod 1 is down and out of sync", lambda: "pair" in release.fastlog("topic", "list", "--under-replicated"))
     kubelet.crash("fastlog-0")
-    until("pod 0 is down too, and the last one misses the quorum", lambda: pods["fastlog-2"].fails_check("quorum"))
+    # A follower goes on knowing the controller that is gone. If this pod was the controller, it resigns and knows none.
+    until("pod 0 is down too, and the last one misses the quorum",
+          lambda: pods["fastlog-2"].failed_checks() & {"quorum", "controller"})
     expect("it does not say that it is in sync", pods["fastlog-2"].answers("/in-sync"), False)
     throughout("that one stays ready beyond its session", lambda: pods["fastlog-2"].is_ready, 15)
     until("the Service leads to it", client.describe)

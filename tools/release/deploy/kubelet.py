@@ -163,12 +163,12 @@ class Pod:
         except OSError:
             return False
 
-    def fails_check(self, name):
+    def failed_checks(self):
         try:
             with urllib.request.urlopen(f"http://{self.host.address}:{self.port('http')}/health", timeout=30):
-                return False
+                return set()
         except urllib.error.HTTPError as answer:
-            return any(check["name"] == name and check["status"] == "failed" for check in json.load(answer)["checks"])
+            return {check["name"] for check in json.load(answer)["checks"] if check["status"] == "failed"}
 
     def report(self, is_ready):
         if is_ready != self.reported:
