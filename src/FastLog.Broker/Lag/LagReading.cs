@@ -27,9 +27,6 @@ internal readonly record struct LagReading(Position Position, long Lag, long? Ag
     /// <summary>Whether no member subscribes to the topic.</summary>
     public bool IsAbandoned { get; init; }
 
-    /// <summary>Whether the group has no members at all.</summary>
-    public bool IsGroupEmpty { get; init; }
-
     /// <summary>Whether records wait for the group. One offset of unknown age may be a transaction marker.</summary>
     public bool IsWaiting => !IsOffline && Lag > (AgeMs is null ? 1 : 0);
 

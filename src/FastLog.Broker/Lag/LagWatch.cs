@@ -143,7 +143,6 @@ internal sealed class LagWatch
             Lag = offset.ShareLag ?? reading.Lag,
             CommitAgeMs = offset.CommitAgeMs,
             IsAbandoned = offset.IsAbandoned,
-            IsGroupEmpty = offset.IsGroupEmpty,
             IsUncommitted = offset.IsUncommitted,
             Expired = offset.IsUncommitted ? 0 : reading.Expired,
         }
@@ -167,10 +166,9 @@ internal sealed class LagWatch
         _coordinators.Groups.LookAtEachGroup((shard, group) =>
         {
             var (members, hasRoom) = (shard.Groups.Find(group), _offsets.Count < UnreadRecords.PositionsMax);
-            var isEmpty = members?.IsEmpty != false;
             foreach (var (topic, ofTopic) in shard.Offsets.Find(group)?.Topics.AsEnumerable() ?? [])
             {
-                var isAbandoned = members?.IsSubscribedTo(topic) != true;
+                var isAbandoned = members is null || !MayRead(members, topic);
                 foreach (var (index, committed) in ofTopic)
                 {
                     partitions.Add((topic, index));
@@ -178,7 +176,7 @@ internal sealed class LagWatch
                     {
                         var position = new Position(topic, index, committed.Offset);
                         var ageMs = Math.Max(0, wallMs - committed.CommitTimestampMs);
-                        _offsets.Add(new(group, position, ageMs, ShareLag: null, isAbandoned, isEmpty));
+                        _offsets.Add(new(group, position, ageMs, ShareLag: null, isAbandoned));
                     }
                 }
             }
@@ -190,6 +188,10 @@ internal sealed class LagWatch
             }
         });
     }
+
+    // A classic group learns what its members subscribe to only when all of them have joined.
+    private static bool MayRead(Group group, string topic) =>
+        !group.IsEmpty && (group.IsSubscribedTo(topic) || group.StateName == "PreparingRebalance");
 
     private IEnumerable<(string Topic, int Index)> Uncommitted(GroupShard shard, Group group)
     {
@@ -206,6 +208,5 @@ internal sealed class LagWatch
         long CommitAgeMs,
         long? ShareLag,
         bool IsAbandoned = false,
-        bool IsGroupEmpty = false,
         bool IsUncommitted = false);
 }

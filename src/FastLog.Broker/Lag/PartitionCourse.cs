@@ -32,7 +32,7 @@ internal sealed class PartitionCourse
     private long _movedAtMs;
     private long _expired;
     private bool _wasStalled;
-    private bool _wasGroupEmpty;
+    private bool _wasAbandoned;
 
     // When it last had no lag, or committed without being late; null if it has been late since.
     private long? _onTimeAtMs;
@@ -40,8 +40,8 @@ internal sealed class PartitionCourse
     // Since when records have surely waited for the offset to move.
     private long? _waitingSinceMs;
 
-    // When members first came to an empty group during that wait. A member that keeps restarting must not renew it.
-    private long? _joinedAtMs;
+    // When a member first subscribed during that wait, after none did. One that keeps restarting must not renew it.
+    private long? _subscribedAtMs;
 
     public PartitionCourse(long nowMs, LagReading first)
     {
@@ -83,7 +83,7 @@ internal sealed class PartitionCourse
         var isOwed = !reading.IsUncommitted || reading.End > _firstEnd;
         var waitedMs = nowMs - _waitingSinceMs;
         // New members are not to blame for the time before they came.
-        var blamedMs = reading.IsGroupEmpty ? waitedMs : nowMs - (_joinedAtMs ?? _waitingSinceMs);
+        var blamedMs = reading.IsAbandoned ? waitedMs : nowMs - (_subscribedAtMs ?? _waitingSinceMs);
         var isStalled = isOwed && blamedMs > Math.Max(StalledMsMin, patienceMs);
         FollowRest(nowMs, reading, isStalled, pauseMs);
         if (reading.Lag == 0)
@@ -162,10 +162,10 @@ internal sealed class PartitionCourse
         }
 
         _waitingSinceMs = reading.IsWaiting ? _waitingSinceMs ?? nowMs : null;
-        _joinedAtMs = hasMoved || !reading.IsWaiting ? null
-            : _wasGroupEmpty && !reading.IsGroupEmpty ? _joinedAtMs ?? nowMs
-            : _joinedAtMs;
-        (_offset, IsUncommitted, _wasGroupEmpty) = (offset, reading.IsUncommitted, reading.IsGroupEmpty);
+        _subscribedAtMs = hasMoved || !reading.IsWaiting ? null
+            : _wasAbandoned && !reading.IsAbandoned ? _subscribedAtMs ?? nowMs
+            : _subscribedAtMs;
+        (_offset, IsUncommitted, _wasAbandoned) = (offset, reading.IsUncommitted, reading.IsAbandoned);
     }
 
     /// <summary>While the group is stalled or loses records, there is no commit to wait for: each reading counts.

@@ -260,7 +260,7 @@ public sealed class LagCourseTests
         }));
     }
 
-    private static LagReading WithoutMembers(LagReading reading) => reading with { IsGroupEmpty = true };
+    private static LagReading WithoutMembers(LagReading reading) => reading with { IsAbandoned = true };
 
     private LagReading At(int index, long offset) => new(new("t", index, offset), (100 * _second) - offset, AgeMs: 1);
 

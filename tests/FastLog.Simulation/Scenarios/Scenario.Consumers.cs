@@ -10,7 +10,7 @@ namespace FastLog.Simulation.Scenarios;
 // What a consumer of the first partition asks in a scenario. Its group needs a plan with HasGroup.
 internal sealed partial class Scenario
 {
-    private const string Group = "script";
+    public const string Group = "script";
 
     /// <summary>A broker must serve exactly these offsets to a consumer that fetches from the first of them.</summary>
     public void ExpectServed(int brokerId, long[] offsets, int lastEpoch = -1)
