@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Security;
 using System.Text;
 using FastLog.Security;
 using FastLog.Security.Authentication;
@@ -18,6 +19,7 @@ internal static class NodePages
         await bundle.AddAsync("metrics.txt", () => GetAsync("/metrics")).ConfigureAwait(false);
         await bundle.AddAsync("health.json", () => GetAsync("/health")).ConfigureAwait(false);
 
+        // The port may have a public certificate although the brokers have a private one, so both are trusted.
         async Task<string> GetAsync(string path)
         {
             if (!Uri.TryCreate(address, UriKind.Absolute, out var root) || root.Scheme is not ("http" or "https"))
@@ -25,12 +27,23 @@ internal static class NodePages
                 throw new FormatException("no HTTP address is known; give one such as --http http://127.0.0.1:9644");
             }
 
-            using var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
-            if (root.Scheme == "https")
+            try
             {
-                handler.SslOptions = TlsClientChannels.ForHttps(security?.Tls ?? new TlsClientOptions());
+                return await AskAsync(root, path, new()).ConfigureAwait(false);
             }
+            catch (HttpRequestException e)
+                when (e.HttpRequestError == HttpRequestError.SecureConnectionError && security?.Tls is { } tls)
+            {
+                // Unlike SCRAM, this request shows the password, so the certificate must always name the host.
+                var handshake = TlsClientChannels.ForHttps(tls with { ChecksHostName = true });
+                return await AskAsync(root, path, handshake).ConfigureAwait(false);
+            }
+        }
 
+        async Task<string> AskAsync(Uri root, string path, SslClientAuthenticationOptions handshake)
+        {
+            using var handler =
+                new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, SslOptions = handshake };
             using var client = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
             using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(root, path));
             if ((root.IsLoopback || root.Scheme == "https") && security?.Sasl?.JaasConfig is { } jaas

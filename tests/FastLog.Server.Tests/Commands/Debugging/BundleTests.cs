@@ -27,7 +27,7 @@ public sealed class BundleTests : IDisposable
         Write("vault.properties", "tokens=planted-for-tokens");
         var now = DateTimeOffset.UtcNow;
         using var authority = CertificateAuthority.Create("CN=authority", now.AddDays(1));
-        using var own = authority.Issue("CN=node", ["localhost", "127.0.0.1"], now.AddMinutes(-10), now.AddHours(1));
+        using var own = authority.Issue("CN=node", ["localhost"], now.AddMinutes(-10), now.AddHours(1));
         Write("ca.pem", authority.Certificate.ExportCertificatePem());
         File.WriteAllBytes($"{_scratch.Path}/node.p12", own.Export(X509ContentType.Pkcs12, "planted-for-a-store"));
         Write(
@@ -108,7 +108,7 @@ public sealed class BundleTests : IDisposable
     }
 
     [Fact]
-    public async Task The_https_port_is_trusted_with_the_store_of_the_client()
+    public async Task The_https_port_is_trusted_with_the_store_of_the_client_if_its_certificate_names_the_host()
     {
         Write(
             "server.properties",
@@ -116,7 +116,8 @@ public sealed class BundleTests : IDisposable
                 + $"SASL_SSL://127.0.0.1:{_ports[3]}",
             $"listener.name.sasl_ssl.plain.sasl.jaas.config={Plain} user_alice=\"planted login\";",
             $"http.listeners=https://127.0.0.1:{_ports[2]}");
-        Write("client.properties", "security.protocol=SASL_SSL");
+        Write("client.properties", "security.protocol=SASL_SSL", "ssl.endpoint.identification.algorithm=");
+        var named = $"https://localhost:{_ports[2]}";
         using var broker = _shell.Start("fastlog server server.properties");
         try
         {
@@ -126,11 +127,13 @@ public sealed class BundleTests : IDisposable
                 Assert.DoesNotContain("FATAL", line, StringComparison.Ordinal);
             }
 
-            var distrusting = await GatherAsync();
+            var distrusting = await GatherAsync(named);
             Write("client.properties", "ssl.truststore.type=PEM", "ssl.truststore.location=ca.pem");
-            var trusting = await GatherAsync();
+            var misnamed = await GatherAsync();
+            var trusting = await GatherAsync(named);
 
             Assert.Matches("metrics.txt: .*certificate", distrusting["missing.txt"]);
+            Assert.Matches("metrics.txt: .*host", misnamed["missing.txt"]);
             Assert.DoesNotMatch("metrics.txt|health.json", trusting["missing.txt"]);
             Assert.Contains("fastlog_ready", trusting["metrics.txt"], StringComparison.Ordinal);
             Assert.Contains("\"checks\"", trusting["health.json"], StringComparison.Ordinal);
@@ -152,11 +155,12 @@ public sealed class BundleTests : IDisposable
         Assert.Contains("open-files", files["doctor.json"], StringComparison.Ordinal);
     }
 
-    private async Task<Dictionary<string, string>> GatherAsync()
+    private async Task<Dictionary<string, string>> GatherAsync(string? http = null)
     {
         File.Delete(Path.Combine(_scratch.Path, "b.tar.gz"));
         var (exitCode, output, errors) = await _shell.RunAsync(
-            "fastlog debug bundle server.properties --command-config client.properties --log old.log -f b.tar.gz");
+            "fastlog debug bundle server.properties --command-config client.properties --log old.log -f b.tar.gz"
+            + (http is null ? "" : $" --http {http}"));
         Assert.True(exitCode == 0, errors);
         Dictionary<string, string> files = [];
         await using var packed = new GZipStream(
