@@ -30,8 +30,7 @@ esac
 readonly output=artifacts/packages$suffix program=artifacts/publish/self-contained$suffix
 readonly portable=artifacts/bin/FastLog.Server/release notices=$PWD/artifacts/publish/THIRD-PARTY-NOTICES.txt
 commit=$(git --git-dir=.git describe --always --dirty --abbrev=8 --exclude='*' 2>/dev/null || true)
-# Without PlatformTarget, the rooms would be compiled for this machine's processor, also for the portable tool.
-readonly options=(-c Release -v q --disable-build-servers -p:ConsolePage=required -p:PlatformTarget=AnyCPU
+readonly options=(-c Release -v q --disable-build-servers -p:ConsolePage=required
   -p:RepositoryType=git -p:RepositoryCommit="$commit")
 
 rm -rf "$output" "$program"

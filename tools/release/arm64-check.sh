@@ -30,9 +30,8 @@ unpack_libraries() {
 run_tests() {
   local name=FastLog.$1.Tests filter=(-trait- Speed=Slow)
   [ -z "${2:-}" ] || filter=(-method "$2")
-  # Without PlatformTarget, the libraries that other builds share would be compiled for arm64 only.
   quietly dotnet publish "tests/$name" -c Release --runtime linux-arm64 --self-contained --disable-build-servers \
-    -p:PlatformTarget=AnyCPU -p:RunAnalyzers=false -p:ConsolePage=off -o "$work/$name"
+    -p:RunAnalyzers=false -p:ConsolePage=off -o "$work/$name"
   FASTLOG_TEST_NO_SKIPS=1 DOTNET_TieredPGO=0 DOTNET_gcConcurrent=0 \
     "${emulator[@]}" "$work/$name/$name" -noColor "${filter[@]}" | tee "$work/$name.log"
   grep -q 'Total: *[1-9]' "$work/$name.log" || fail "$name ran no test"
