@@ -16,6 +16,11 @@ readonly work=$PWD/artifacts/arm64
 # With code mapped twice, to write and to execute, qemu would not notice when the runtime changes it.
 readonly emulator=(qemu-aarch64 -L "$work/root" -E DOTNET_EnableWriteXorExecute=0)
 
+# qemu 7.2 has neither io_setup nor cachestat. These tests need those calls; the others use what replaces them.
+readonly beyond_emulator=(-method- '*.DiskBatchTests.The_kernel_takes_syncs_*'
+  -method- '*.ReadAheadTests.The_kernel_reads_nothing_ahead' -method- '*.ReadAheadTests.A_read_from_memory_*'
+  -method- '*.ReadAheadTests.Beside_commits_*')
+
 unpack_libraries() {
   local deb apt=(apt-get -qq -o APT::Architecture=arm64 -o APT::Architectures=arm64 -o "APT::Sandbox::User=$(id -un)"
     -o "Dir::State::Lists=$work/lists" -o "Dir::Cache=$work/cache" -o Dir::State::status=/dev/null)
@@ -28,7 +33,7 @@ unpack_libraries() {
 
 # A test project is a program. It brings its runtime, because `dotnet test` would need an SDK for arm64.
 run_tests() {
-  local name=FastLog.$1.Tests filter=(-trait- Speed=Slow)
+  local name=FastLog.$1.Tests filter=(-trait- Speed=Slow "${beyond_emulator[@]}")
   [ -z "${2:-}" ] || filter=(-method "$2")
   quietly dotnet publish "tests/$name" -c Release --runtime linux-arm64 --self-contained --disable-build-servers \
     -p:RunAnalyzers=false -p:ConsolePage=off -o "$work/$name"
