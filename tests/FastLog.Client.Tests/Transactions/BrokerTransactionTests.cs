@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using FastLog.Client.Tests.Fakes;
 using FastLog.Hosting;
 using FastLog.Protocol;
 
@@ -11,6 +12,7 @@ public sealed class BrokerTransactionTests : IAsyncLifetime
     private const int RecordsCount = 60;
 
     private readonly ScratchDirectory _scratch = new(isInMemory: true);
+    private readonly StoppableTime _brokerTime = new();
     private NodeHost _broker = null!;
     private string _servers = "";
 
@@ -21,7 +23,7 @@ public sealed class BrokerTransactionTests : IAsyncLifetime
             ScratchDirectory.SmallJournal,
             "group.initial.rebalance.delay.ms=0", "offsets.topic.num.partitions=2",
             "transaction.state.log.num.partitions=2",
-        ]);
+        ], new NodeHostOptions { Time = _brokerTime });
         _servers = _broker.BootstrapServers;
         await using var admin = new AdminClient(new ClientOptions { BootstrapServers = _servers });
         await admin.CreateTopicAsync(new NewTopic("in", 2, 1));
@@ -110,7 +112,10 @@ public sealed class BrokerTransactionTests : IAsyncLifetime
         await using var admin = new AdminClient(new ClientOptions { BootstrapServers = _servers });
         await using var producer = new Producer(Options("slow") with { TransactionTimeoutMs = 50 });
         await producer.BeginTransactionAsync();
+        // On a busy machine, the transaction would otherwise time out before its first record is stored.
+        _brokerTime.Stop();
         await producer.ProduceAsync("out", Value("lost"));
+        _brokerTime.Resume();
         await WaitForStateAsync(admin, "slow", "CompleteAbort");
 
         var refused = await Assert.ThrowsAsync<KafkaException>(() => producer.CommitTransactionAsync());
