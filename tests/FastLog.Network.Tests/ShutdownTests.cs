@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 
 namespace FastLog.Network.Tests;
@@ -89,5 +90,43 @@ public sealed class ShutdownTests
         await using var host = new TestHost();
         await host.Listener.StopAsync(Until.Limit);
         await host.Listener.StopAsync(Until.Limit);
+    }
+
+    [Fact]
+    public async Task An_accept_that_fails_because_of_the_stop_logs_no_warning()
+    {
+        await using var host = new TestHost(time: new ManualClock());
+        var stopping = new TaskCompletionSource<Task>(TaskCreationOptions.RunContinuationsAsynchronously);
+        host.Listener.Rates = new FailingAccept(before: () => stopping.SetResult(host.Listener.StopAsync(Until.Limit)));
+        using var peer = host.Connect();
+
+        await stopping.Task.Unwrap().WaitAsync(Until.Limit);
+
+        Assert.Empty(host.Log.Lines);
+    }
+
+    [Fact]
+    public async Task A_stop_ends_the_pause_after_a_failed_accept()
+    {
+        await using var host = new TestHost(time: new ManualClock());
+        host.Listener.Rates = new FailingAccept(before: () => { });
+        using var peer = host.Connect();
+        await Until.True(() => host.Log.Lines.Count > 0, "the accept fails");
+
+        await host.Listener.StopAsync(Until.Limit).WaitAsync(Until.Limit);
+
+        Assert.Contains("Accepting a connection on PLAINTEXT failed", Assert.Single(host.Log.Lines));
+    }
+
+    /// <summary>Throws inside the accept loop, because a test cannot make a real socket fail on cue.</summary>
+    private sealed class FailingAccept(Action before) : IConnectionRates
+    {
+        public TimeSpan Delay(string listenerName) => TimeSpan.Zero;
+
+        public TimeSpan RefusalOf(IPAddress address)
+        {
+            before();
+            throw new SocketException((int)SocketError.OperationAborted);
+        }
     }
 }

@@ -197,12 +197,18 @@ public sealed class SocketListener : IAsyncDisposable
             {
                 return;
             }
+            catch (SocketException) when (_stop.IsCancellationRequested)
+            {
+                // The stop closed the socket under an accept that had just begun.
+                return;
+            }
             catch (SocketException e)
             {
                 // The process has no file descriptor left, or the peer left while it waited. The listener goes on.
                 _context.Logger.LogWarning(
                     "Accepting a connection on {Listener} failed: {Reason}", listenerName, e.Message);
-                await Task.Delay(AcceptPause, _context.Time, CancellationToken.None).ConfigureAwait(false);
+                await Task.Delay(AcceptPause, _context.Time, _stop.Token)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
     }
