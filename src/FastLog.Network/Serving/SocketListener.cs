@@ -183,11 +183,12 @@ public sealed class SocketListener : IAsyncDisposable
 
     private async Task AcceptAsync(string listenerName, IChannelBuilder channels, IAcceptor listening)
     {
-        while (!_stop.IsCancellationRequested)
+        var stop = _stop.Token;
+        while (!stop.IsCancellationRequested)
         {
             try
             {
-                var socket = await listening.AcceptAsync(_stop.Token).ConfigureAwait(false);
+                var socket = await listening.AcceptAsync(stop).ConfigureAwait(false);
                 if (Rates is not { } rates || await MayServeAsync(rates, listenerName, socket).ConfigureAwait(false))
                 {
                     Admit(listenerName, channels, socket);
@@ -197,7 +198,7 @@ public sealed class SocketListener : IAsyncDisposable
             {
                 return;
             }
-            catch (SocketException) when (_stop.IsCancellationRequested)
+            catch (SocketException) when (stop.IsCancellationRequested)
             {
                 // The stop closed the socket under an accept that had just begun.
                 return;
@@ -207,7 +208,7 @@ public sealed class SocketListener : IAsyncDisposable
                 // The process has no file descriptor left, or the peer left while it waited. The listener goes on.
                 _context.Logger.LogWarning(
                     "Accepting a connection on {Listener} failed: {Reason}", listenerName, e.Message);
-                await Task.Delay(AcceptPause, _context.Time, _stop.Token)
+                await Task.Delay(AcceptPause, _context.Time, stop)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
