@@ -1,5 +1,4 @@
 using FastLog.Broker.Memory;
-using FastLog.Broker.Tests.Allocation;
 using FastLog.Broker.Tests.Harness;
 using FastLog.Platform.Memory;
 using FastLog.Protocol;
@@ -7,14 +6,16 @@ using FastLog.Protocol;
 namespace FastLog.Broker.Tests.Memory;
 
 /// <summary>Compares what a census counts with what the heap holds. The output has the figures of the manual.</summary>
-[Collection(AloneInTheProcess.Name)]
 public sealed class StateCostsTests(ITestOutputHelper output)
 {
     private const int PartitionsCount = 100;
 
-    // It is slow, and the pools that other tests have filled shrink while it measures.
+    // It is slow. In a shared process, the pools that other tests have filled would shrink while it measures.
     [Fact(Explicit = true)]
-    public async Task Each_kind_of_state_is_counted_at_about_the_heap_that_it_takes()
+    public Task Each_kind_of_state_is_counted_at_about_the_heap_that_it_takes() =>
+        OwnProcess.RunAsync(output, CompareWithHeapAsync);
+
+    private async Task CompareWithHeapAsync()
     {
         await using var broker = await TestBroker.StartAsync(
             "offsets.topic.num.partitions=1",
