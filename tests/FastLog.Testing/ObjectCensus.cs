@@ -34,14 +34,12 @@ public sealed class ObjectCensus
 
             // An array counts by its length, so a queue of numbers shows too.
             _counts[next.Holder] = this[next.Holder] + ((value as Array)?.LongLength ?? 1);
-            foreach (var element in value is Array array && MayRefer(array.GetType().GetElementType()!)
-                ? array
-                : (IEnumerable)Array.Empty<object>())
+            foreach (var element in ElementsOf(value))
             {
                 open.Enqueue((element, next.Holder));
             }
 
-            foreach (var (field, name) in FieldsOf(value.GetType()))
+            foreach (var (field, name) in IsImmutableCollection(value) ? [] : FieldsOf(value.GetType()))
             {
                 open.Enqueue((field.GetValue(value), name ?? next.Holder));
             }
@@ -60,6 +58,15 @@ public sealed class ObjectCensus
         .. _counts.Where(count => count.Value > earlier[count.Key])
             .Select(count => $"{count.Key}: {earlier[count.Key]} -> {count.Value}"),
     ];
+
+    private static IEnumerable ElementsOf(object value) =>
+        IsImmutableCollection(value) || (value is Array && MayRefer(value.GetType().GetElementType()!))
+            ? (IEnumerable)value
+            : Array.Empty<object>();
+
+    // These count by their entries. How many nodes two versions of one share depends on the process's hash codes.
+    private static bool IsImmutableCollection(object value) =>
+        value is IEnumerable and not ValueType && value.GetType().Namespace == "System.Collections.Immutable";
 
     private static bool MayRefer(Type type) => !type.IsPointer && !type.IsFunctionPointer && (!type.IsValueType
         || (bool)typeof(RuntimeHelpers).GetMethod(nameof(RuntimeHelpers.IsReferenceOrContainsReferences))!
