@@ -64,9 +64,11 @@ public sealed class ObjectCensus
             ? (IEnumerable)value
             : Array.Empty<object>();
 
-    // These count by their entries. How many nodes two versions of one share depends on the process's hash codes.
+    // Two versions of a collection share tree nodes, and how many depends on the hash seed, so only entries count.
+    // Builders and iterators are nested types. They hold more than they list, so they count by their fields.
     private static bool IsImmutableCollection(object value) =>
-        value is IEnumerable and not ValueType && value.GetType().Namespace == "System.Collections.Immutable";
+        value is IEnumerable and not ValueType
+        && value.GetType() is { Namespace: "System.Collections.Immutable", IsNested: false };
 
     private static bool MayRefer(Type type) => !type.IsPointer && !type.IsFunctionPointer && (!type.IsValueType
         || (bool)typeof(RuntimeHelpers).GetMethod(nameof(RuntimeHelpers.IsReferenceOrContainsReferences))!

@@ -34,6 +34,8 @@ internal static class OwnProcess
         output.WriteLine(printed);
 
         // A filter that matches no test also exits with 0.
-        Assert.True(process.ExitCode == 0 && printed.Contains(EndMark), "The test failed in its own process.");
+        Assert.True(
+            process.ExitCode == 0 && printed.Contains(EndMark),
+            $"The test failed or did not run in its own process, which exited with {process.ExitCode}.");
     }
 }

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace FastLog.Coordination.Tests.Month;
 
-/// <summary>The census by which the month's tests judge.</summary>
+/// <summary>Tests the census with which the month tests look for leaks.</summary>
 public sealed class ObjectCensusTests
 {
     [Fact]
@@ -10,12 +10,25 @@ public sealed class ObjectCensusTests
     {
         var older = ImmutableHashSet.CreateRange(Enumerable.Range(0, 100));
         var sharing = CensusOf(older, older.Add(100));
-        var rebuilt = CensusOf(older, [.. Enumerable.Range(0, 101)]);
+        var rebuilt = CensusOf(older, ImmutableHashSet.CreateRange(Enumerable.Range(0, 101)));
         var larger = CensusOf(older, older.Add(100).Add(101));
 
         Assert.Empty(rebuilt.GrownSince(sharing));
         Assert.Single(larger.GrownSince(sharing));
     }
 
-    private static ObjectCensus CensusOf(params ImmutableHashSet<int>[] versions) => new(versions, _ => false);
+    [Fact]
+    public void A_value_that_grows_inside_an_immutable_dictionary_shows_also_through_the_keys_alone()
+    {
+        List<int> offsets = [1];
+        var byTopic = ImmutableDictionary<string, List<int>>.Empty.Add("orders", offsets);
+        var (whole, keys) = (CensusOf(byTopic), CensusOf(byTopic.Keys));
+
+        offsets.AddRange(Enumerable.Range(0, 100));
+
+        Assert.NotEmpty(CensusOf(byTopic).GrownSince(whole));
+        Assert.NotEmpty(CensusOf(byTopic.Keys).GrownSince(keys));
+    }
+
+    private static ObjectCensus CensusOf(params object[] roots) => new(roots, _ => false);
 }
