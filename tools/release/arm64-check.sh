@@ -35,8 +35,9 @@ unpack_libraries() {
 run_tests() {
   local name=FastLog.$1.Tests filter=(-trait- Speed=Slow "${beyond_emulator[@]}")
   [ -z "${2:-}" ] || filter=(-method "$2")
+  # A restore does not read xunit's request for a launcher, so without UseAppHost it would not fetch the one for arm64.
   quietly dotnet publish "tests/$name" -c Release --runtime linux-arm64 --self-contained --disable-build-servers \
-    -p:RunAnalyzers=false -p:ConsolePage=off -o "$work/$name"
+    -p:UseAppHost=true -p:RunAnalyzers=false -p:ConsolePage=off -o "$work/$name"
   FASTLOG_TEST_NO_SKIPS=1 DOTNET_TieredPGO=0 DOTNET_gcConcurrent=0 \
     "${emulator[@]}" "$work/$name/$name" -noColor "${filter[@]}" | tee "$work/$name.log"
   grep -q 'Total: *[1-9]' "$work/$name.log" || fail "$name ran no test"
