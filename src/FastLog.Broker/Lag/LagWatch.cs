@@ -166,9 +166,10 @@ internal sealed class LagWatch
         _coordinators.Groups.LookAtEachGroup((shard, group) =>
         {
             var (members, hasRoom) = (shard.Groups.Find(group), _offsets.Count < UnreadRecords.PositionsMax);
+            var isWanted = members?.FindWantedTopics();
             foreach (var (topic, ofTopic) in shard.Offsets.Find(group)?.Topics.AsEnumerable() ?? [])
             {
-                var isAbandoned = members is null || !MayRead(members, topic);
+                var isAbandoned = isWanted is null || !isWanted(topic);
                 foreach (var (index, committed) in ofTopic)
                 {
                     partitions.Add((topic, index));
@@ -188,10 +189,6 @@ internal sealed class LagWatch
             }
         });
     }
-
-    // A classic group learns what its members subscribe to only when all of them have joined.
-    private static bool MayRead(Group group, string topic) =>
-        !group.IsEmpty && (group.IsSubscribedTo(topic) || group.StateName == "PreparingRebalance");
 
     private IEnumerable<(string Topic, int Index)> Uncommitted(GroupShard shard, Group group)
     {

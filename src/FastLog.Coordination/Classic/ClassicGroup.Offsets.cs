@@ -155,4 +155,16 @@ public sealed partial class ClassicGroup
         _protocolType == ConsumerProtocolType
             ? _members.Values.SelectMany(member => ConsumerSubscriptions.PartitionsOf(member.Assignment))
             : [];
+
+    /// <summary>The group adopts new subscriptions only when all members have joined, so this reads theirs.</summary>
+    internal override Predicate<string> FindWantedTopics()
+    {
+        if (State != ClassicGroupState.PreparingRebalance || _protocolType != ConsumerProtocolType)
+        {
+            return base.FindWantedTopics();
+        }
+
+        var wanted = ConsumerSubscriptions.TopicsOf(_members.Values.Select(one => one.SubscriptionFor(ProtocolName)));
+        return topic => wanted?.Contains(topic) ?? true;
+    }
 }

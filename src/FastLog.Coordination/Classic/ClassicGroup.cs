@@ -151,7 +151,7 @@ public sealed partial class ClassicGroup : Group
     }
 
     private void ReadSubscriptions() => _subscribedTopics = _protocolType == ConsumerProtocolType
-        ? ConsumerSubscriptions.TopicsOf(_members.Values, ProtocolName)
+        ? ConsumerSubscriptions.TopicsOf(_members.Values.Select(member => member.MetadataFor(ProtocolName)))
         : null;
 }
 

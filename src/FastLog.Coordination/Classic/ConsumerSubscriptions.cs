@@ -7,14 +7,14 @@ namespace FastLog.Coordination;
 internal static class ConsumerSubscriptions
 {
     /// <summary>All topics the members subscribe to; null when one of them cannot be read.</summary>
-    public static HashSet<string>? TopicsOf(IReadOnlyCollection<ClassicMember> members, string? protocolName)
+    public static HashSet<string>? TopicsOf(IEnumerable<ReadOnlyMemory<byte>> subscriptions)
     {
         var topics = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var member in members)
+        foreach (var bytes in subscriptions)
         {
             // The topics come first in every version, so that all versions are read as the first.
             var subscription = new ConsumerProtocolSubscription();
-            if (!TryRead(subscription, member.MetadataFor(protocolName), versionMax: 0))
+            if (!TryRead(subscription, bytes, versionMax: 0))
             {
                 return null;
             }

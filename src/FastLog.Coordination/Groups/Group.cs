@@ -84,6 +84,9 @@ public abstract class Group(string id)
 
     /// <summary>The partitions that members hold and commit offsets for. A rebalance may leave some out.</summary>
     internal virtual IEnumerable<(string Topic, int Index)> ListAssigned(IGroupTopics topics) => [];
+
+    /// <summary>Tells which topics the present members want to read, also those that have only just joined.</summary>
+    internal virtual Predicate<string> FindWantedTopics() => topic => !IsEmpty && IsSubscribedTo(topic);
 }
 
 /// <summary>The kinds of groups, with the names of ListGroups.</summary>
