@@ -189,7 +189,8 @@ public sealed class SocketListener : IAsyncDisposable
             try
             {
                 var socket = await listening.AcceptAsync(stop).ConfigureAwait(false);
-                if (Rates is not { } rates || await MayServeAsync(rates, listenerName, socket).ConfigureAwait(false))
+                if (Rates is not { } rates
+                    || await MayServeAsync(rates, listenerName, socket, stop).ConfigureAwait(false))
                 {
                     Admit(listenerName, channels, socket);
                 }
@@ -215,7 +216,8 @@ public sealed class SocketListener : IAsyncDisposable
     }
 
     /// <summary>Waits until a connection may be served, or has it closed.</summary>
-    private async ValueTask<bool> MayServeAsync(IConnectionRates rates, string listenerName, IAcceptedSocket socket)
+    private async ValueTask<bool> MayServeAsync(
+        IConnectionRates rates, string listenerName, IAcceptedSocket socket, CancellationToken stop)
     {
         var address = ConnectionCounts.Plain(socket.RemoteEndPoint.Address);
         if (rates.RefusalOf(address) is var refusal && refusal > TimeSpan.Zero)
@@ -223,7 +225,7 @@ public sealed class SocketListener : IAsyncDisposable
             _context.Counters.CountRefused();
             _context.Logger.LogDebug(
                 "Refused {Address} on {Listener}: it connects too often (connection_creation_rate)", address, listenerName);
-            _ = CloseLaterAsync(socket, refusal);
+            _ = CloseLaterAsync(socket, refusal, stop);
             return false;
         }
 
@@ -231,7 +233,7 @@ public sealed class SocketListener : IAsyncDisposable
         {
             try
             {
-                await Task.Delay(delay, _context.Time, _stop.Token).ConfigureAwait(false);
+                await Task.Delay(delay, _context.Time, stop).ConfigureAwait(false);
             }
             catch (OperationCanceledException)
             {
@@ -243,12 +245,12 @@ public sealed class SocketListener : IAsyncDisposable
         return true;
     }
 
-    private async Task CloseLaterAsync(IAcceptedSocket socket, TimeSpan delay)
+    private async Task CloseLaterAsync(IAcceptedSocket socket, TimeSpan delay, CancellationToken stop)
     {
         // Who is refused by the thousand holds no more than so many sockets.
         if (Interlocked.Increment(ref _refusedHeld) <= RefusedHeldMax)
         {
-            await Task.Delay(delay, _context.Time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(delay, _context.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         socket.Dispose();
