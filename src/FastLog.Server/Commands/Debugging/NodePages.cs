@@ -36,7 +36,18 @@ internal static class NodePages
             {
                 // Unlike SCRAM, this request shows the password, so the certificate must always name the host.
                 var handshake = TlsClientChannels.ForHttps(tls with { ChecksHostName = true });
-                return await AskAsync(root, path, handshake).ConfigureAwait(false);
+                try
+                {
+                    return await AskAsync(root, path, handshake).ConfigureAwait(false);
+                }
+                catch (HttpRequestException second)
+                    when (second.HttpRequestError == HttpRequestError.SecureConnectionError)
+                {
+                    // Only the user knows which of the two stores should have trusted the port.
+                    throw new HttpRequestException(
+                        $"with the system's trust store: {e.GetBaseException().Message}; "
+                        + $"with the client's: {second.GetBaseException().Message}");
+                }
             }
         }
 

@@ -133,7 +133,7 @@ public sealed class BundleTests : IDisposable
             var trusting = await GatherAsync(named);
 
             Assert.Matches("metrics.txt: .*certificate", distrusting["missing.txt"]);
-            Assert.Matches("metrics.txt: .*host", misnamed["missing.txt"]);
+            Assert.Matches("metrics.txt: with the system's .*NameMismatch.*client's: .*host", misnamed["missing.txt"]);
             Assert.DoesNotMatch("metrics.txt|health.json", trusting["missing.txt"]);
             Assert.Contains("fastlog_ready", trusting["metrics.txt"], StringComparison.Ordinal);
             Assert.Contains("\"checks\"", trusting["health.json"], StringComparison.Ordinal);
