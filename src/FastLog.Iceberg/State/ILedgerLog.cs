@@ -15,6 +15,6 @@ internal interface ILedgerLog : IAsyncDisposable
     /// <summary>Stores a record durably. After a failure it may be stored, or may still be later.</summary>
     Task AppendAsync(LedgerRecord record, CancellationToken cancellation);
 
-    /// <summary>Has records erased that were deleted an hour ago or more, even if nothing more is appended.</summary>
-    Task HastenCompactionAsync(CancellationToken cancellation);
+    /// <summary>Has deleted records erased within an hour, also if nothing more is appended.</summary>
+    Task SetCompactionDeadlineAsync(CancellationToken cancellation);
 }

@@ -15,7 +15,6 @@ internal sealed record LedgerRecord(string Key, byte[]? Value)
     public const string DropKind = "drop";
     public const string SigningKeyKind = "signing-key";
     public const string EncryptionKeyKind = "token-key";
-    public const string ErasureKey = "key-erasure";
 
     private const int FormatVersion = 1;
 
@@ -52,8 +51,6 @@ internal sealed record LedgerRecord(string Key, byte[]? Value)
             : OptionsVersion);
 
     public static LedgerRecord Of(TableDrop drop) => Of(KeyOf(drop), drop);
-
-    public static LedgerRecord Of(KeyErasure erasure) => Of(ErasureKey, erasure);
 
     public static LedgerRecord OfTokenKey(TokenKeyUse use, Guid id, byte[] key) => Of($"{KindOf(use)}/{id:N}", key);
 

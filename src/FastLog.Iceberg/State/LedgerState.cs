@@ -26,9 +26,6 @@ internal sealed record LedgerState
     public IEnumerable<TablePointer> VoidPointers =>
         Drops.Values.SelectMany(drop => ProposalsOf(drop.Table).Where(drop.Voids));
 
-    /// <summary>Null unless deleted keys wait for compaction.</summary>
-    public KeyErasure? Erasure { get; private init; }
-
     private ImmutableSortedDictionary<string, byte[]> TokenKeys { get; init; } = None<byte[]>();
 
     private ImmutableSortedDictionary<string, WriterStatus> Statuses { get; init; } = None<WriterStatus>();
@@ -70,9 +67,9 @@ internal sealed record LedgerState
         [LedgerRecord.SigningKeyKind or LedgerRecord.EncryptionKeyKind, _] => record.Read<byte[]>() is { } key
             ? this with { TokenKeys = TokenKeys.SetItem(record.Key, key) }
             : Skip(record) with { TokenKeys = TokenKeys.Remove(record.Key) },
-        [LedgerRecord.ErasureKey] => record.Read<KeyErasure>() is { } erasure
-            ? this with { Erasure = erasure }
-            : Skip(record) with { Erasure = null },
+
+        // A note of 0.8.0, which says nothing about the tables.
+        ["key-erasure"] => this,
         _ => Skip(record),
     };
 

@@ -13,14 +13,12 @@ internal sealed class LedgerTopic(AdminClient admin, ClientOptions? options) : I
     /// <summary>Compaction leaves younger records alone, and they replace no older one yet.</summary>
     public const int CompactionLagMs = 10 * 60_000;
 
-    /// <summary>Holds once compaction has been hastened.</summary>
-    public const int CompactionLagMsMax = 60 * 60_000;
-
     public const int TombstoneRetentionMs = 60 * 60_000;
 
     private const string Name = TableLedger.Topic;
     private const string PolicyKey = "cleanup.policy";
     private const string Policy = "compact";
+    private const int CompactionLagMsMax = 60 * 60_000;
     private const int ReplicasMax = 3;
     private const int CreationPauseMs = 100;
     private const int ReadBytesMax = 1 << 20;
@@ -116,12 +114,9 @@ internal sealed class LedgerTopic(AdminClient admin, ClientOptions? options) : I
         }
     }
 
-    public async Task HastenCompactionAsync(CancellationToken cancellation)
+    public async Task SetCompactionDeadlineAsync(CancellationToken cancellation)
     {
         const string LagKey = "max.compaction.lag.ms";
-
-        // Only an append closes the newest segment, without which compaction does not see its tombstones.
-        await AppendAsync(LedgerRecord.Tombstone("roll"), cancellation).ConfigureAwait(false);
         try
         {
             ConfigChange[] changes = [new(LagKey, ConfigChangeKind.Set, $"{CompactionLagMsMax}")];

@@ -70,26 +70,17 @@ internal sealed class TableLedger(ILedgerLog log, TimeProvider? time = null) : I
     public Task AddTokenKeyAsync(TokenKeyUse use, byte[] key, CancellationToken cancellation) =>
         log.AppendAsync(LedgerRecord.OfTokenKey(use, Guid.NewGuid(), key), cancellation);
 
-    /// <summary>
-    /// Deletes the keys that encrypt tokens. They stay readable until compaction, which a ledger without running tables
-    /// never reaches by itself. So a call an hour later forces it, in whichever process.
-    /// </summary>
+    /// <summary>Deletes the keys that encrypt tokens, and has compaction erase them.</summary>
     /// <returns>Whether this call has deleted a key.</returns>
     public async Task<bool> DestroyEncryptionKeysAsync(CancellationToken cancellation)
     {
         var state = await ReadAsync(cancellation).ConfigureAwait(false);
         var keys = state.TokenKeysFor(TokenKeyUse.Encryption).Select(key => key.Key).ToList();
-        var nowMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
         if (keys.Count > 0)
         {
-            // The note comes first, so that no failure leaves a deleted key without it.
-            await log.AppendAsync(LedgerRecord.Of(new KeyErasure(nowMs)), cancellation).ConfigureAwait(false);
+            // The deadline comes first, so that no failure leaves a deleted key without it.
+            await log.SetCompactionDeadlineAsync(cancellation).ConfigureAwait(false);
             await DeleteKeysAsync(keys, cancellation).ConfigureAwait(false);
-        }
-        else if (state.Erasure is { } erasure && nowMs - erasure.DeletedMs >= LedgerTopic.CompactionLagMsMax)
-        {
-            await log.HastenCompactionAsync(cancellation).ConfigureAwait(false);
-            await DeleteKeysAsync([LedgerRecord.ErasureKey], cancellation).ConfigureAwait(false);
         }
 
         return keys.Count > 0;

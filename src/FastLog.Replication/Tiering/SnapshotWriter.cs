@@ -58,6 +58,11 @@ internal sealed class SnapshotWriter : IDisposable
 
     private bool IsCheckDue => NowMs - Volatile.Read(ref _checkedMs) >= _tiering.Options.SweepPeriodMs;
 
+    // max.compaction.lag.ms promises that old values go, from the store too. What another leader's snapshot or that of
+    // an earlier run holds of them is not known.
+    private bool MayHoldErased => _replica.Log.Config.HasCompactionDeadline
+        && (_own is null || (_own.Last is not null && _own.ChangesCount != _replica.Log.Compaction.ChangesCount));
+
     /// <summary>Whether it was made for this leadership.</summary>
     public bool IsOf(IUploadSource? leading) => leading == _partition && leading.LeaderEpoch == _leaderEpoch;
 
@@ -65,13 +70,15 @@ internal sealed class SnapshotWriter : IDisposable
     public void Look() => (IsUrgent ? _tiering.Sweepers : _tiering.Copiers).Offer(
         _chore,
         _partition.HasCommittedEpoch
-        && (_saved is not { } saved || IsCheckDue || (!IsCurrent(saved.Last) && NowMs - saved.AtMs >= PauseMs)));
+        && (_saved is not { } saved || IsCheckDue || IsBehind(saved)));
 
     public void Dispose()
     {
         _ended.Cancel();
         _ended.Dispose();
     }
+
+    private bool IsBehind(Saved saved) => (!IsCurrent(saved.Last) || MayHoldErased) && NowMs - saved.AtMs >= PauseMs;
 
     private bool IsCurrent(SnapshotPart last) =>
         last.EndOffset >= _partition.LastStableOffset && last.StartOffset >= _partition.LogStartOffset;
@@ -113,7 +120,10 @@ internal sealed class SnapshotWriter : IDisposable
             // Its writer may have ended before it deleted these, and an idle topic gets no other snapshot.
             var replaced = names.Where(name => SnapshotPart.Parse(name) is { } part && last.Replaces(part));
             await _tiering.Store.DeleteAllAsync(replaced, _end).ConfigureAwait(false);
-            return last;
+            if (!MayHoldErased)
+            {
+                return last;
+            }
         }
 
         // Leader epochs fall when the controllers come back from a backup.
@@ -176,7 +186,7 @@ internal sealed class SnapshotWriter : IDisposable
         var (bytes, end) = await _replica.Log.Disk
             .RunAsync(DiskClass.Maintenance, () => CommittedBatches.Read(_partition, own.EndOffset, target, partBytes))
             .ConfigureAwait(false);
-        if (own.IsOutdatedBy(_replica, _partition.Settings.DeleteRetentionMs, NowMs))
+        if (MayHoldErased || own.IsOutdatedBy(_replica, _partition.Settings.DeleteRetentionMs, NowMs))
         {
             (_own, _hasLeftovers) = (new Snapshot(own.Epoch, own.Generation + 1), true);
             return null;
@@ -244,6 +254,9 @@ internal sealed class SnapshotWriter : IDisposable
 
         public long SizeInBytes { get; set; }
 
+        /// <summary>How often compaction had changed the log when the copy began.</summary>
+        public long? ChangesCount { get; private set; }
+
         public long EndOffset => Parts is [.., var part] ? part.EndOffset : 0;
 
         public SnapshotPart? Last { get; set; }
@@ -253,6 +266,7 @@ internal sealed class SnapshotWriter : IDisposable
 
         public void NoteCleaner(Replica replica, long nowMs)
         {
+            ChangesCount ??= replica.Log.Compaction.ChangesCount;
             var cleaned = replica.Log.Compaction.CleanedOffset;
             _safe = Parts.Count == 0 || cleaned <= EndOffset ? (cleaned, nowMs) : _safe;
         }

@@ -7,15 +7,22 @@ internal static class CleanableSegments
 {
     /// <summary>What could be cleaned now below a last stable offset.</summary>
     /// <exception cref="DiskException">A segment cannot be looked at.</exception>
-    public static CleanableRange Find(SegmentSet set, LogProducers producers, long upperBoundOffset)
+    public static CleanableRange Find(PartitionLog log, long upperBoundOffset)
     {
+        var (set, producers) = (log.Set, log.Producers);
         var bound = Math.Min(upperBoundOffset, set.DurableEndOffset);
         bound = Math.Min(bound, producers.LastStableOffset(bound));
         var (config, cleanedOffset, segments) = (set.Config, set.NotedCleanedOffset, set.Segments);
         var needsTimes = config.MinCompactionLagMs > 0 || config.MaxCompactionLagMs < long.MaxValue;
         var summaries = ImmutableArray.CreateRange(segments, segment =>
             Summarize(set, segment, needsTimes && segment.NextOffset > cleanedOffset && segment != segments[^1]));
-        return CleanableRange.Of(summaries.AsSpan(), cleanedOffset, set.LogStartOffset, bound, config, set.NowMs);
+        var range = CleanableRange.Of(summaries.AsSpan(), cleanedOffset, set.LogStartOffset, bound, config, set.NowMs);
+        return range with
+        {
+            HasExpiredTombstones = config.HasCompactionDeadline && range is { IsEmpty: true, CleanBytes: > 0 }
+                && range.FirstDirtyOffset <= range.EndOffset
+                && log.Compaction.HasExpiredTombstones(set.NowMs, config.DeleteRetentionMs),
+        };
     }
 
     /// <summary>Segments as <see cref="SegmentGroups"/> sees them; indexes are opened for it.</summary>
@@ -24,6 +31,11 @@ internal static class CleanableSegments
         .. segments.Select(segment => new SegmentSummary(
             segment.BaseOffset, segment.NextOffset, segment.SizeInBytes, IndexBytesOf(segment), -1, -1)),
     ];
+
+    // A record without a timestamp, or with one from a clock that is ahead, is as old as its stay in the log.
+    private static long OldestMs(SegmentSet set, LogSegment segment) => Math.Min(
+        segment.ReadFirstTimestampMs() is > 0 and var timestampMs ? timestampMs : long.MaxValue,
+        SegmentAge.FirstAppendMs(set, segment));
 
     private static long IndexBytesOf(LogSegment segment)
     {
@@ -41,7 +53,7 @@ internal static class CleanableSegments
     private static SegmentSummary Summarize(SegmentSet set, LogSegment segment, bool withTimes)
     {
         var (maxTimestampMs, firstTimestampMs) =
-            withTimes ? (set.MaxTimestampOf(segment).TimestampMs, segment.ReadFirstTimestampMs()) : (-1, -1);
+            withTimes ? (set.MaxTimestampOf(segment).TimestampMs, OldestMs(set, segment)) : (-1, -1);
         var (nextOffset, size) = segment.Tail;
         return new SegmentSummary(segment.BaseOffset, nextOffset, size, 0, maxTimestampMs, firstTimestampMs);
     }

@@ -147,7 +147,8 @@ public sealed partial class LogCleaner : IDisposable
     {
         try
         {
-            return CleanableSegments.Find(log.Set, log.Producers, bound);
+            log.Rolls.RollForCompaction();
+            return CleanableSegments.Find(log, bound);
         }
         catch (Exception failure)
         {

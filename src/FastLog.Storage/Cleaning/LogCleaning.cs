@@ -74,11 +74,11 @@ internal sealed class LogCleaning : IDisposable
         long started = log.Set.Store.Resources.Time.GetTimestamp();
         long cutsCount = log.Set.CutsCount;
         var segments = log.Set.Segments;
-        CleanableRange range = CleanableSegments.Find(log.Set, log.Producers, upperBoundOffset);
+        CleanableRange range = CleanableSegments.Find(log, upperBoundOffset);
         CleanerRun run = new() { FirstDirtyOffset = range.FirstDirtyOffset, EndOffset = range.FirstDirtyOffset };
-        if (range.IsEmpty)
+        if (range is { IsEmpty: true, HasExpiredTombstones: false })
             return run with { Outcome = CleanerOutcome.NothingToClean };
-        log.Compaction.MovedPerDirtyByte = range.MovedPerDirtyByte;
+        log.Compaction.MovedPerDirtyByte = range.IsEmpty ? 0 : range.MovedPerDirtyByte;
         // A cleaning reads the dirty part twice and the clean part once. So much of the former counts as done.
         var doneShare = range.DirtyBytes / ((2.0 * range.DirtyBytes) + range.CleanBytes);
         using SegmentBatchReader reader = new(_bufferBytes, bytes =>
@@ -141,6 +141,7 @@ internal sealed class LogCleaning : IDisposable
         }
         if (!log.Replacement.TryPersistCleanedOffset(endOffset, at.CutsCount))
             return run with { Outcome = CleanerOutcome.LogChanged };
+        log.Compaction.OldestTombstone = context.OldestTombstone;
         return run with
         {
             BytesRead = reader.BytesRead,
@@ -154,9 +155,15 @@ internal sealed class LogCleaning : IDisposable
     {
         // No two records have one offset, so there are not more keys than offsets.
         _keys.Reset(
-            range.EndOffset - range.FirstDirtyOffset,
+            Math.Max(0, range.EndOffset - range.FirstDirtyOffset),
             _options.DedupeBufferBytes / Math.Max(_options.ThreadsCount, 1),
             Math.Clamp(_options.LoadFactor, 0.01, 1));
+        if (range.IsEmpty)
+        {
+            // Only tombstones are to go, from the part that is clean.
+            _keys.AdvanceLatestOffset(range.FirstDirtyOffset - 1);
+            return true;
+        }
         CleanedTransactions transactions = new();
         new AbortSearch(log.Set).FindAborted(range.FirstDirtyOffset, range.EndOffset, _aborted);
         transactions.Announce(_aborted);
@@ -227,6 +234,8 @@ internal sealed class LogCleaning : IDisposable
                 if (isOurs)
                     return false;
             }
+            if (isChanged)
+                log.Compaction.CountChange();
             transactions.KeptEntries.Clear();
             run = run with
             {

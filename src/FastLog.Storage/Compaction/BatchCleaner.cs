@@ -38,13 +38,12 @@ internal sealed class BatchCleaner : IDisposable
         int kept = dropsAll ? 0 : Decide(batch, context, ref setsHorizon);
         if (kept == 0)
             return staysAnyhow ? EmptyOf(batch) : default;
+        if (setsHorizon && !header.IsControl)
+            context.NoteKeptTombstone(header);
         setsHorizon &= !header.HasDeleteHorizon;
         if (kept == header.RecordsCount && !setsHorizon)
             return batch.Bytes;
-        long? horizonMs = setsHorizon
-            ? context.NowMs + Math.Min(context.DeleteRetentionMs, long.MaxValue - context.NowMs)
-            : header.HasDeleteHorizon ? header.BaseTimestamp : null;
-        return Rebuild(batch, horizonMs);
+        return Rebuild(batch, setsHorizon || header.HasDeleteHorizon ? context.HorizonOf(header) : null);
     }
 
     public void Dispose()

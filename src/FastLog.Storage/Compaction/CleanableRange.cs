@@ -6,7 +6,7 @@ namespace FastLog.Storage;
 /// <param name="SizeInBytes">Its log file's size.</param>
 /// <param name="IndexBytes">The size of the larger one of its two indexes.</param>
 /// <param name="MaxTimestampMs">Its records' largest timestamp, -1 for none.</param>
-/// <param name="FirstTimestampMs">Its first batch's timestamp, -1 for none or not known.</param>
+/// <param name="FirstTimestampMs">Its first batch's timestamp, or the time of its append if earlier; -1 if not known.</param>
 internal readonly record struct SegmentSummary(
     long BaseOffset, long NextOffset, int SizeInBytes, long IndexBytes, long MaxTimestampMs, long FirstTimestampMs);
 
@@ -22,6 +22,9 @@ internal readonly record struct CleanableRange(
     /// <summary>After this time it is overdue; null if it never is.</summary>
     public long? DeadlineMs { get; init; }
 
+    /// <summary>Nothing is dirty, but tombstones may go that a cleaning has kept, and their keys with them.</summary>
+    public bool HasExpiredTombstones { get; init; }
+
     /// <summary>
     /// About how many bytes a cleaning moves for each dirty one. It reads the dirty part for its keys, reads both parts
     /// to copy them, and writes as much as the clean part if all records are updates.
@@ -34,7 +37,8 @@ internal readonly record struct CleanableRange(
     public double DirtyRatio => CleanBytes + DirtyBytes == 0 ? 0 : (double)DirtyBytes / (CleanBytes + DirtyBytes);
 
     /// <summary>Whether it is worth cleaning, or has to be.</summary>
-    public bool IsDue(LogConfig config) => !IsEmpty && (IsOverdue || DirtyRatio > config.MinCleanableDirtyRatio);
+    public bool IsDue(LogConfig config) =>
+        HasExpiredTombstones || (!IsEmpty && (IsOverdue || DirtyRatio > config.MinCleanableDirtyRatio));
 
     /// <summary>Looks at a log.</summary>
     /// <param name="segments">All segments, the active one last.</param>

@@ -1,4 +1,5 @@
 using FastLog.Records;
+using FastLog.Storage.Compaction;
 
 namespace FastLog.Storage;
 
@@ -28,6 +29,19 @@ internal sealed record CleaningContext(
     long TombstonesKeptFrom,
     LogSegment? LastSegment)
 {
+    /// <summary>Of the tombstones that the cleaning has kept so far, the one that expires first.</summary>
+    public KeptTombstone OldestTombstone { get; private set; } = KeptTombstone.None;
+
+    /// <summary>The horizon of a batch's tombstones: the one that it has, or else the one that it gets now.</summary>
+    public long HorizonOf(in RecordBatchHeader header) =>
+        header.HasDeleteHorizon ? header.BaseTimestamp : NowMs + Math.Min(DeleteRetentionMs, long.MaxValue - NowMs);
+
+    public void NoteKeptTombstone(in RecordBatchHeader header)
+    {
+        if (HorizonOf(header) < OldestTombstone.HorizonMs)
+            OldestTombstone = new(header.LastOffset, HorizonOf(header));
+    }
+
     /// <summary>Whether a data record stays. Tombstones stay until the horizon that their first cleaning set.</summary>
     public bool Keeps(in RecordBatchHeader header, in RecordView record)
     {

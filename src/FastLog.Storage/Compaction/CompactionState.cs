@@ -1,3 +1,5 @@
+using FastLog.Storage.Compaction;
+
 namespace FastLog.Storage;
 
 /// <summary>
@@ -11,6 +13,7 @@ public sealed class CompactionState
     private long _cleanedOffset;
     private long _tombstonesGoneBelow;
     private long _tombstonesKeptFrom = long.MaxValue;
+    private long _changesCount;
     private bool _isRunning;
     private volatile bool _hasRun;
 
@@ -30,6 +33,13 @@ public sealed class CompactionState
 
     /// <summary>Compaction here keeps the tombstones and markers from this offset on.</summary>
     internal long TombstonesKeptFrom => Volatile.Read(ref _tombstonesKeptFrom);
+
+    /// <summary>How often compaction has replaced segments by others with other records, since the log was opened.
+    /// </summary>
+    internal long ChangesCount => Volatile.Read(ref _changesCount);
+
+    /// <summary>The oldest tombstone that the last cleaning kept; null until one has run.</summary>
+    internal KeptTombstone? OldestTombstone { get; set; }
 
     /// <summary>Whether the cleaner found the log worth cleaning when it last looked.</summary>
     internal bool IsDue { get; set; }
@@ -71,6 +81,16 @@ public sealed class CompactionState
 
     /// <summary>Whether records may have gone in favour of those from an offset on.</summary>
     public bool MayHaveCleanedBeyond(long offset) => IsRunning || Volatile.Read(ref _cleanedOffset) > offset;
+
+    /// <summary>Whether a cleaning would remove a tombstone now. Those that were kept before the log was opened are
+    /// not known, but they have all expired one delete.retention.ms later.</summary>
+    internal bool HasExpiredTombstones(long nowMs, long deleteRetentionMs)
+    {
+        var oldest = OldestTombstone ??= new(0, nowMs + Math.Min(deleteRetentionMs, long.MaxValue - nowMs));
+        return oldest.HorizonMs <= nowMs && oldest.Offset < TombstonesKeptFrom;
+    }
+
+    internal void CountChange() => Interlocked.Increment(ref _changesCount);
 
     internal bool TryBegin() => !Interlocked.Exchange(ref _isRunning, true);
 

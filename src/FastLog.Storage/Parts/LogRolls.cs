@@ -37,14 +37,21 @@ internal sealed class LogRolls(SegmentSet set, LogCommits commits, LogProducers 
     {
         // If this fails, the next append plans the roll again.
         var plannedOffset = Interlocked.Exchange(ref _plannedOffset, NoOffset);
-        if (set.Home != home || set.Segments[^1].BaseOffset != plannedOffset)
-            return;
-        set.Store.Space.RequireReserve();
-        set.RunLocked(() =>
+        if (set.Home == home)
+            RollUnlessRolled(plannedOffset);
+    }
+
+    /// <summary>Closes the active segment of a compacted log once it has had records for max.compaction.lag.ms.
+    /// Compaction leaves that segment alone, and on a quiet partition no append comes to close it.</summary>
+    /// <inheritdoc cref="Roll" path="/exception"/>
+    public void RollForCompaction()
+    {
+        if (set.Config.HasCompactionDeadline
+            && set.Segments[^1] is { SizeInBytes: > 0 } active
+            && set.NowMs - SegmentAge.FirstAppendMs(set, active) > set.Config.MaxCompactionLagMs)
         {
-            if (set.Segments[^1] is { SizeInBytes: > 0 } active && active.BaseOffset == plannedOffset)
-                RollAt(set.LogEndOffset, set.Config);
-        });
+            RollUnlessRolled(active.BaseOffset);
+        }
     }
 
     // When the disk has no space for a new segment, the older ones go now and the active one in the next round.
@@ -117,6 +124,18 @@ internal sealed class LogRolls(SegmentSet set, LogCommits commits, LogProducers 
         }
 
         commits.MarkDirty();
+    }
+
+    private void RollUnlessRolled(long baseOffset)
+    {
+        if (set.Segments[^1].BaseOffset != baseOffset)
+            return;
+        set.Store.Space.RequireReserve();
+        set.RunLocked(() =>
+        {
+            if (set.Segments[^1] is { SizeInBytes: > 0 } active && active.BaseOffset == baseOffset)
+                RollAt(set.LogEndOffset, set.Config);
+        });
     }
 
     private void Unmake(LogSegment segment)

@@ -2,7 +2,7 @@ using FastLog.Records;
 
 namespace FastLog.Storage;
 
-/// <summary>Tells how old a segment is, for retention on the disk and in the object store.</summary>
+/// <summary>Tells how old a segment is, for compaction, and for retention on the disk and in the object store.</summary>
 internal static class SegmentAge
 {
     // Records without timestamps age from the last time that the file was written. A segment without records is as
@@ -28,6 +28,17 @@ internal static class SegmentAge
         }
 
         return timestampMs >= 0 ? timestampMs : set.Store.Files.FileModifiedMs(segment.Log.File.Path);
+    }
+
+    /// <summary>When a segment got its first record, by this broker's clock.</summary>
+    public static long FirstAppendMs(SegmentSet set, LogSegment segment)
+    {
+        // For a segment of an earlier run, its first timestamp stands in, unless the file is older. A time that lies
+        // ahead is from before the clock was set back.
+        segment.FirstAppendMs = Math.Min(set.NowMs, segment.FirstAppendMs ?? Math.Min(
+            segment.ReadFirstTimestampMs() is >= 0 and var timestampMs ? timestampMs : long.MaxValue,
+            set.Store.Files.FileModifiedMs(segment.Log.File.Path)));
+        return segment.FirstAppendMs.Value;
     }
 
     // Compaction has emptied it, or it only stands for records that are lost.

@@ -34,7 +34,7 @@ public sealed class SegmentRanges
                 var timestampMs = SegmentAge.FromMs(_set, segment, expiredBeforeMs);
                 ranges.Add(new SegmentRange(first, end, sizeInBytes, timestampMs, isActive)
                 {
-                    FirstAppendMs = FirstAppendMsOf(segment),
+                    FirstAppendMs = SegmentAge.FirstAppendMs(_set, segment),
                 });
                 first = end;
             }
@@ -66,16 +66,6 @@ public sealed class SegmentRanges
         });
         return copy ?? throw new IOException(
             $"the segment of {_set.Partition} at offset {range.FirstOffset} changed before it could be copied");
-    }
-
-    // For a segment of an earlier run, its first timestamp stands in, unless the file is older. A time that lies ahead
-    // is from before the clock was set back.
-    private long FirstAppendMsOf(LogSegment segment)
-    {
-        segment.FirstAppendMs = Math.Min(_set.NowMs, segment.FirstAppendMs ?? Math.Min(
-            segment.ReadFirstTimestampMs() is >= 0 and var timestampMs ? timestampMs : long.MaxValue,
-            _set.Store.Files.FileModifiedMs(segment.Log.File.Path)));
-        return segment.FirstAppendMs.Value;
     }
 
     // Asked every second for the same offset, and an idle log's files are to stay closed.

@@ -104,6 +104,9 @@ public sealed record LogConfig
     /// <summary>The span of record time in ms after which a segment rolls: what is not rolled is not compacted either.</summary>
     internal long RollMs => IsCompacted ? Math.Min(SegmentMs, MaxCompactionLagMs) : SegmentMs;
 
+    /// <summary>Whether max.compaction.lag.ms promises by when old values are gone.</summary>
+    internal bool HasCompactionDeadline => IsCompacted && MaxCompactionLagMs < long.MaxValue;
+
     /// <summary>What is written counts as durable only once it was synced.</summary>
     internal bool SyncsBeforeAck => FlushMessages == 1;
 }

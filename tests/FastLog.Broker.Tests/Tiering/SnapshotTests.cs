@@ -76,6 +76,22 @@ public sealed class SnapshotTests : TieredTests
     }
 
     [Fact]
+    public async Task A_value_that_compaction_erases_by_its_deadline_leaves_the_store_without_another_write()
+    {
+        CreateTable([1], ("max.compaction.lag.ms", "3600000"), ("min.cleanable.dirty.ratio", "0"));
+        Put("a=secret", "b=1", "c=1", "d=1", "e=1", "a");
+        Assert.Contains("a=secret", RecordsOf(await SavedAsync()));
+        Roll();
+
+        using var cleaner = new LogCleaner(
+            [Broker(1).Directory], log => log.LogEndOffset, TimeProvider.System, NullLogger<LogCleaner>.Instance);
+        cleaner.Start(new CleanerOptions { BackoffMs = 1, DedupeBufferBytes = 1 << 20 });
+
+        await Wait.UntilAsync(() => !Store.Objects.Values.Any(bytes => bytes.AsSpan().IndexOf("secret"u8) >= 0));
+        Assert.Equal(["b=1", "c=1", "d=1", "e=1", "a="], RecordsOf(await SavedAsync()));
+    }
+
+    [Fact]
     public async Task A_part_that_the_store_has_lost_is_written_again()
     {
         Options = Options with { SweepPeriodMs = 20 };

@@ -16,7 +16,7 @@ internal sealed class MemoryLedgerLog : ILedgerLog
 
     public Func<Task>? BeforeRead { get; set; }
 
-    public Func<Task>? BeforeHasten { get; set; }
+    public Func<Task>? BeforeDeadline { get; set; }
 
     public Task CreateAsync(CancellationToken cancellation) => Task.CompletedTask;
 
@@ -45,11 +45,8 @@ internal sealed class MemoryLedgerLog : ILedgerLog
         await (AfterAppend?.Invoke(record) ?? Task.CompletedTask);
     }
 
-    public async Task HastenCompactionAsync(CancellationToken cancellation)
-    {
-        await (BeforeHasten?.Invoke() ?? Task.CompletedTask);
-        Compact();
-    }
+    public Task SetCompactionDeadlineAsync(CancellationToken cancellation) =>
+        BeforeDeadline?.Invoke() ?? Task.CompletedTask;
 
     public void Add(LedgerRecord record)
     {

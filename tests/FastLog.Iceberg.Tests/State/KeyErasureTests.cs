@@ -9,21 +9,16 @@ public sealed class KeyErasureTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Compaction_is_forced_an_hour_after_the_deletion_despite_restarts_and_failures()
+    public async Task A_key_is_deleted_only_once_compaction_has_a_deadline()
     {
         var (clock, attemptsCount) = (new ManualClock(), 0);
         await using var log = new MemoryLedgerLog();
-        log.BeforeHasten = () => ++attemptsCount == 1 ? throw new IOException("No answer.") : Task.CompletedTask;
+        log.BeforeDeadline = () => ++attemptsCount == 1 ? throw new IOException("No answer.") : Task.CompletedTask;
         log.Add(LedgerRecord.OfTokenKey(TokenKeyUse.Encryption, Guid.NewGuid(), new byte[32]));
 
+        await Assert.ThrowsAsync<IOException>(DestroyAfterRestartAsync);
         Assert.True(await DestroyAfterRestartAsync());
         Assert.False(await DestroyAfterRestartAsync());
-        Assert.Equal(0, attemptsCount);
-
-        clock.Advance(TimeSpan.FromHours(1));
-        await Assert.ThrowsAsync<IOException>(DestroyAfterRestartAsync);
-        await DestroyAfterRestartAsync();
-        await DestroyAfterRestartAsync();
 
         Assert.Equal((2, 0), (attemptsCount, log.Compact()));
 
