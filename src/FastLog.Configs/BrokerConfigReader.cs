@@ -43,6 +43,7 @@ internal sealed partial class BrokerConfigReader
         }
 
         Protection.Check(properties);
+        KeyWarnings.RefuseMisspeltRetention(properties.Names);
         List<string> warnings = [.. properties.Warnings];
         var reader = new BrokerConfigReader(BrokerConfigValues.FromStatic(properties.Values, properties.Origins));
         var config = reader.Build(machineHostName, warnings);

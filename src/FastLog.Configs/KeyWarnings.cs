@@ -6,6 +6,12 @@ internal static class KeyWarnings
     /// <summary>The key of a broker from before KRaft.</summary>
     public const string ZooKeeperKey = "zookeeper.connect";
 
+    private static readonly string[] Keeping =
+    [
+        "log.retention.ms", "log.retention.minutes", "log.retention.hours", "log.retention.bytes", "log.cleanup.policy",
+        "offsets.retention.minutes",
+    ];
+
     /// <summary>One line for all of Kafka's keys that are not used, one line per key that nobody knows.</summary>
     public static List<string> For(IEnumerable<string> names)
     {
@@ -50,18 +56,28 @@ internal static class KeyWarnings
         return warnings;
     }
 
-    private static string Unknown(string name)
+    /// <summary>Refuses an unknown key that was meant to say how long records stay. Its default would delete them.
+    /// </summary>
+    /// <exception cref="ConfigException">There is one, and the key that was meant is not set.</exception>
+    public static void RefuseMisspeltRetention(IEnumerable<string> names)
     {
-        var shown = $"{Quoted.Plain(name)}: unknown key";
-        if (TopicConfigDefinitions.TryGet(name, out var ofTopic))
+        foreach (var name in names.Where(name => !BrokerConfigDefinitions.TryGet(name, out _)))
         {
-            return ofTopic.BrokerKey is { } brokerKey
-                ? $"{shown} for a broker; it is a topic config (did you mean {brokerKey}?)"
-                : $"{shown} for a broker; it is a topic config";
+            if (MeantBy(name) is { } meant && Keeping.Contains(meant) && !names.Contains(meant))
+            {
+                throw new ConfigException(
+                    $"{Unknown(name)} Correct or remove it, because the default of {meant} may delete what you "
+                    + "meant to keep");
+            }
         }
-
-        return BrokerConfigDefinitions.Catalog.Nearest(name) is { } nearest
-            ? $"{shown} (did you mean {nearest}?)"
-            : shown;
     }
+
+    private static string? MeantBy(string name) => TopicConfigDefinitions.TryGet(name, out var ofTopic)
+        ? ofTopic.BrokerKey
+        : BrokerConfigDefinitions.Catalog.Nearest(name);
+
+    private static string Unknown(string name) =>
+        $"{Quoted.Plain(name)}: unknown key"
+        + (TopicConfigDefinitions.TryGet(name, out _) ? " for a broker; it is a topic config" : "")
+        + (MeantBy(name) is { } meant ? $" (did you mean {meant}?)" : "");
 }

@@ -90,7 +90,7 @@ public sealed class BrokerConfigTests
         IReadOnlyList<string> warnings = Parse("""
             num.io.threads=8
             log.segment.byte=100
-            retention.ms=1
+            segment.ms=1
             remote.storage.enable=false
             listener.name.external.num.io.threads=2
             utterly.different.from.all=1
@@ -99,7 +99,7 @@ public sealed class BrokerConfigTests
             [
                 "Kafka keys that FastLog ignores: num.io.threads, listener.name.external.num.io.threads",
                 "log.segment.byte: unknown key (did you mean log.segment.bytes?)",
-                "retention.ms: unknown key for a broker; it is a topic config (did you mean log.retention.ms?)",
+                "segment.ms: unknown key for a broker; it is a topic config (did you mean log.roll.ms?)",
                 "remote.storage.enable: unknown key for a broker; it is a topic config",
                 "utterly.different.from.all: unknown key",
             ],
@@ -155,6 +155,19 @@ public sealed class BrokerConfigTests
         Assert.Equal(
             ["process.roles: this node is a single-node cluster, so it is also its controller"],
             Parse("process.roles=broker").Warnings);
+
+    [Theory]
+    [InlineData("retention.ms=-1", "log.retention.ms")]
+    [InlineData("log.retention.hour=9000", "log.retention.hours")]
+    [InlineData("cleanup.policy=compact", "log.cleanup.policy")]
+    [InlineData("offset.retention.minutes=90000", "offsets.retention.minutes")]
+    public void A_misspelt_retention_is_refused_unless_the_right_key_is_there_too(string line, string meant)
+    {
+        var refusal = Assert.Throws<ConfigException>(() => Parse(line));
+
+        Assert.Contains($"(did you mean {meant}?) Correct or remove it", refusal.Message, StringComparison.Ordinal);
+        Assert.Single(Parse($"{line}\n{meant}={line.Split('=')[1]}").Warnings);
+    }
 
     [Theory]
     [InlineData(3, 1, 1)]
