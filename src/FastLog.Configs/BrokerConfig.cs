@@ -67,7 +67,8 @@ public sealed partial record BrokerConfig
     /// <summary><c>num.partitions</c>: partitions of a topic created without a count.</summary>
     public required int NumPartitions { get; init; }
 
-    /// <summary><c>default.replication.factor</c>: replicas of a topic created without a count.</summary>
+    /// <summary><c>default.replication.factor</c>: replicas of a topic created without a count. If it is not set,
+    /// the controller caps it at the number of brokers.</summary>
     public required short DefaultReplicationFactor { get; init; }
 
     /// <summary><c>auto.create.topics.enable</c>.</summary>
@@ -209,7 +210,7 @@ public sealed partial record BrokerConfig
     /// configured factor (3 by default); a single FastLog broker has to be able to serve groups.
     /// </summary>
     /// <param name="configured">The configured replication factor.</param>
-    /// <param name="brokers">Brokers that are alive, at least one.</param>
+    /// <param name="brokers">Brokers that may get a replica.</param>
     public static short InternalTopicReplicationFactor(short configured, int brokers) =>
         (short)Math.Min(configured, Math.Max(1, brokers));
 

@@ -83,7 +83,6 @@ internal static class NodeProperties
         return Parse(
             [
                 .. ForTests,
-                $"default.replication.factor={Math.Min(3, ports.Count)}",
                 .. options.Users.Count > 0 ? LoginsOf(options.Users) : [],
                 .. options.Properties.Concat(identity).Select(property => $"{property.Key}={property.Value}"),
                 .. options.Users.Count > 0 ? TrustOfNodes(options.Properties) : [],

@@ -1,6 +1,7 @@
 using System.Globalization;
 using FastLog.Broker.Loggers;
 using FastLog.Broker.Requests;
+using FastLog.Broker.Topics;
 using FastLog.Configs;
 using FastLog.Configs.Stored;
 using FastLog.Metadata.Configs;
@@ -74,12 +75,26 @@ internal sealed class DescribeConfigsHandler(IBrokerView broker, LiveBrokerConfi
                 ConfigDescriber.DescribeTopic(config.TopicIn(image, image.FindTopic(name)!.Overrides), keys),
             ConfigResourceType.Broker when name.Length == 0 =>
                 ConfigDescriber.DescribeAllBrokers(config.In(image).Values, keys),
-            ConfigResourceType.Broker => ConfigDescriber.DescribeBroker(config.In(image).Values, keys),
+            ConfigResourceType.Broker => ConfigDescriber.DescribeBroker(ValuesInForce(image), keys),
             ConfigResourceType.BrokerLogger => loggers.Describe(keys),
             ConfigResourceType.Group =>
                 ConfigDescriber.DescribeGroup(config.In(image).Values, image.FindConfigs(new(type, name)), keys),
             _ => ConfigDescriber.DescribeClientMetrics(image.FindConfigs(new(type, name)), keys),
         };
+
+    // Some tools create their topics with the default.replication.factor that they read here.
+    private BrokerConfigValues ValuesInForce(MetadataImage image)
+    {
+        const string Key = "default.replication.factor";
+        var current = config.In(image);
+        var factor = TopicCreation.CappedFactor(current.DefaultReplicationFactor, image);
+        return current.Values.IsSet(Key)
+            ? current.Values
+            : current.Values.WithDefaults(new Dictionary<string, string>(current.Values.OwnDefaults)
+            {
+                [Key] = factor.ToString(CultureInfo.InvariantCulture),
+            });
+    }
 
     private static List<string>? NamesIn(DescribeConfigsRequest.DescribeConfigsResource resource) =>
         resource.ConfigurationKeys is null ? null : [.. resource.ConfigurationKeys];

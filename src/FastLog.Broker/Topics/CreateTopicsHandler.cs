@@ -11,18 +11,17 @@ using FastLog.Security.Authorization;
 namespace FastLog.Broker.Topics;
 
 /// <summary>CreateTopics: answered when the topics are in the metadata log and their partitions can be written to.</summary>
-internal sealed class CreateTopicsHandler(Controller controller, LiveBrokerConfig config)
+internal sealed class CreateTopicsHandler(Controller controller, LiveBrokerConfig config, TimeProvider time)
     : RequestHandler<CreateTopicsRequest, CreateTopicsResponse>
 {
+    private static readonly TimeSpan FormingLookPeriod = TimeSpan.FromMilliseconds(100);
+
     internal override async ValueTask<CreateTopicsResponse> HandleAsync(
         RequestContext context, CreateTopicsRequest request)
     {
         var response = new CreateTopicsResponse();
         var wanted = request.Topics.Select(topic => Admit(context, topic, response)).OfType<NewTopic>().ToList();
-        var results = await controller
-            .CreateTopicsAsync(wanted, request.ValidateOnly, context.MayChangePartitions, CancellationToken.None)
-            .ConfigureAwait(false);
-        foreach (var result in results)
+        foreach (var result in await CreateAsync(context, request, wanted).ConfigureAwait(false))
         {
             Describe(
                 response.Topics.Add(),
@@ -32,6 +31,33 @@ internal sealed class CreateTopicsHandler(Controller controller, LiveBrokerConfi
 
         return response;
     }
+
+    // A script may create its topics as soon as the first broker of a new cluster answers, and admin clients do not
+    // retry. So the request waits for the other brokers, for half of its timeout. Nodes ask again by themselves.
+    private async Task<List<CreateTopicResult>> CreateAsync(
+        RequestContext context, CreateTopicsRequest request, List<NewTopic> topics)
+    {
+        var startedAt = time.GetTimestamp();
+        List<CreateTopicResult> results = [];
+        while (true)
+        {
+            results.AddRange(await controller
+                .CreateTopicsAsync(topics, request.ValidateOnly, context.MayChangePartitions, CancellationToken.None)
+                .ConfigureAwait(false));
+            var early = results.Where(result => result.Error == ErrorCode.LeaderNotAvailable)
+                .Select(result => result.Name).Where(name => !IsOfNodes(name)).ToHashSet();
+            if (early.Count == 0 || time.GetElapsedTime(startedAt).TotalMilliseconds >= request.TimeoutMs / 2)
+            {
+                return results;
+            }
+
+            results.RemoveAll(result => early.Contains(result.Name));
+            topics = topics.FindAll(topic => early.Contains(topic.Name));
+            await Task.Delay(FormingLookPeriod, time).ConfigureAwait(false);
+        }
+    }
+
+    private static bool IsOfNodes(string topic) => InternalTopics.IsInternal(topic) || topic == InternalTopics.Schemas;
 
     // Null for a topic that is refused here, without the controller.
     private static NewTopic? Admit(
@@ -62,8 +88,7 @@ internal sealed class CreateTopicsHandler(Controller controller, LiveBrokerConfi
         !topic.Restored.IsEmpty && !context.Allows(AclOperation.Alter, AclResourceType.Cluster, AclBinding.ClusterName)
             ? ErrorCode.ClusterAuthorizationFailed
         // Nodes make the topics of the coordinators and of the schema registry, and need no right but to be nodes.
-        : (InternalTopics.IsInternal(topic.Name) || topic.Name == InternalTopics.Schemas) && context.MayBeNode()
-            ? ErrorCode.None
+        : IsOfNodes(topic.Name) && context.MayBeNode() ? ErrorCode.None
         : context.Check(AclResourceType.Topic, topic.Name);
 
     private static NewTopic ToRestoredTopic(CreateTopicsRequest.CreatableTopic topic)

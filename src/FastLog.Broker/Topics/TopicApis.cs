@@ -36,7 +36,8 @@ internal static class TopicApis
             ApiKey.CreateTopics,
             Parts(Topic(Create, Create)),
             active => active.PartitionQuotas.Before(
-                new CreateTopicsHandler(active.Node.Controller, active.Node.LiveConfig), strictVersionMin: 6)),
+                new CreateTopicsHandler(active.Node.Controller, active.Node.LiveConfig, active.Time),
+                strictVersionMin: 6)),
         Api.Forwarded(
             ApiKey.DeleteTopics,
             Parts(Topic(Delete, Delete)),

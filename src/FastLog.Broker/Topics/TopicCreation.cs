@@ -30,6 +30,10 @@ internal sealed class TopicCreation(ActiveController controller, IBrokerView bro
 
     private readonly ConcurrentDictionary<string, byte> _underWay = new(StringComparer.Ordinal);
 
+    /// <summary>A replication factor, or the number of brokers that are not cordoned if that is lower.</summary>
+    public static short CappedFactor(short factor, MetadataImage image) => BrokerConfig.InternalTopicReplicationFactor(
+        factor, image.Brokers.ToArray().Count(one => !image.IsCordoned(one.Id)));
+
     /// <summary>Creates the topics with the broker's defaults where the configuration allows it.</summary>
     /// <param name="context">Who asked for them.</param>
     /// <param name="names">Their names.</param>
@@ -114,7 +118,8 @@ internal sealed class TopicCreation(ActiveController controller, IBrokerView bro
 
     private async Task<List<Failure>> AskAsync(RequestContext context, List<NewTopic> topics)
     {
-        var request = new CreateTopicsRequest();
+        // Without a timeout the controller does not hold the request while the cluster forms: these clients ask again.
+        var request = controller.IsHere ? new CreateTopicsRequest { TimeoutMs = 0 } : new CreateTopicsRequest();
         request.Topics.AddRange(topics);
         var asked = context.Header;
         var header = new RequestHeader(ApiKey.CreateTopics, CreateTopicsVersion, asked.CorrelationId, asked.ClientId);
@@ -153,8 +158,7 @@ internal sealed class TopicCreation(ActiveController controller, IBrokerView bro
             config.TransactionStateLogReplicationFactor,
             config.TransactionStateLogSegmentBytes,
             "uncompressed");
-        Configure(
-            topic, "min.insync.replicas", config.Transactions.InSyncReplicasMin.ToString(CultureInfo.InvariantCulture));
+        ConfigureMinimum(topic, "transaction.state.log.min.isr", config.Transactions.InSyncReplicasMin);
         return topic;
     }
 
@@ -163,7 +167,7 @@ internal sealed class TopicCreation(ActiveController controller, IBrokerView bro
         var topic = Coordinator(
             InternalTopics.ShareGroupState, shares.PartitionsCount, shares.ReplicationFactor, shares.SegmentBytes,
             "producer");
-        Configure(topic, "min.insync.replicas", shares.InSyncReplicasMin.ToString(CultureInfo.InvariantCulture));
+        ConfigureMinimum(topic, "share.coordinator.state.topic.min.isr", shares.InSyncReplicasMin);
         // A snapshot takes up to 40 bytes for each of share.partition.max.record.locks.
         Configure(topic, "max.message.bytes", "8388608");
         var isPruned = FeatureLevels.UsesKafkaShareRecords(broker.Image);
@@ -190,20 +194,24 @@ internal sealed class TopicCreation(ActiveController controller, IBrokerView bro
 
     private NewTopic Coordinator(string name, int partitions, short replicationFactor, int segmentBytes, string compression)
     {
-        // Kafka asks for three replicas by default; a smaller cluster keeps as many as it has nodes. While a cluster
-        // starts, its voters are known before its brokers are: one that comes first must not keep all groups alone.
-        var nodesCount = Math.Max(broker.Image.Brokers.Length, broker.Quorum.Voters.Count);
+        // A smaller cluster begins with fewer replicas, and the controller adds the others as brokers join.
         var topic = new NewTopic
         {
             Name = name,
             NumPartitions = partitions,
-            ReplicationFactor = BrokerConfig.InternalTopicReplicationFactor(replicationFactor, nodesCount),
+            ReplicationFactor = CappedFactor(replicationFactor, broker.Image),
         };
         Configure(topic, "cleanup.policy", "compact");
         Configure(topic, "segment.bytes", segmentBytes.ToString(CultureInfo.InvariantCulture));
         Configure(topic, "compression.type", compression);
         return topic;
     }
+
+    // With two replicas, the default of 2 would end all writes when either broker stops. The controller raises the 1.
+    private void ConfigureMinimum(NewTopic topic, string key, int value) => Configure(
+        topic,
+        "min.insync.replicas",
+        topic.ReplicationFactor > 2 || config.Values.IsSet(key) ? value.ToString(CultureInfo.InvariantCulture) : "1");
 
     private static void Configure(NewTopic topic, string name, string value)
     {

@@ -272,7 +272,9 @@ internal sealed class BrokerRole : IAsyncDisposable
         SupportedFeature[] store = _parts.Tiering is null ? [] : [FeatureLevels.RemoteStore];
         SupportedFeature[] unsynced =
             _parts.Config.Given.TopicDefaults.FlushMessages > 1 ? [FeatureLevels.Unsynced] : [];
-        foreach (var supported in FeatureLevels.Supported.Concat([.. own, .. store, .. unsynced, NodeVersion.Feature]))
+        var copies = ReplicaKeys.FeaturesOf(_parts.Config.Given);
+        foreach (var supported in
+            FeatureLevels.Supported.Concat([.. own, .. store, .. unsynced, .. copies, NodeVersion.Feature]))
         {
             var feature = request.Features.Add();
             feature.Name = supported.Name;

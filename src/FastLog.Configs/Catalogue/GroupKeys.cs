@@ -26,7 +26,7 @@ internal static class GroupKeys
         IntKey("offsets.topic.num.partitions", "50", AtLeast(1), High, ReadOnly,
             "Partitions of __consumer_offsets.").Used(),
         ShortKey("offsets.topic.replication.factor", "3", AtLeast(1), High, ReadOnly,
-            "Replication factor of __consumer_offsets, capped at the number of brokers when it is created.").Used(),
+            "Replication factor of __consumer_offsets. A smaller cluster adds replicas as brokers join.").Used(),
         IntKey("offsets.topic.segment.bytes", "104857600", AtLeast(1), High, ReadOnly,
             "Segment size of __consumer_offsets.").Used(),
         IntKey("group.coordinator.threads", "4", AtLeast(1), High, ReadOnly,

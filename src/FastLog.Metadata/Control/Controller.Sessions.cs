@@ -40,6 +40,7 @@ public sealed partial class Controller
                 await FenceSilentAsync().ConfigureAwait(false);
                 await BalanceAsync().ConfigureAwait(false);
                 await FollowPreferencesAsync().ConfigureAwait(false);
+                await GrowSystemTopicsAsync().ConfigureAwait(false);
                 await RemoveExpiredTokensAsync().ConfigureAwait(false);
             }
         }
@@ -61,6 +62,7 @@ public sealed partial class Controller
     {
         if (response.ErrorCode == ErrorCode.None)
         {
+            ExpectMoreBrokers();
             _logger.LogInformation(
                 isRepeated ? default : ClusterEvents.Of("broker-registered"),
                 "Broker {BrokerId} registered with epoch {Epoch}",
@@ -132,6 +134,7 @@ public sealed partial class Controller
     private void PlanChecks(long nowMs)
     {
         PlanPreferenceCheck(nowMs);
+        ExpectMoreBrokers();
         _balancing = null;
         _balanceDueMs = Config.IsLeaderRebalanceEnabled
             ? nowMs + Config.LeaderImbalanceCheckIntervalMs

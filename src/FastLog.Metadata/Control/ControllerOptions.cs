@@ -11,8 +11,8 @@ public sealed record ControllerOptions
     /// <summary>Partitions of a topic that does not say: num.partitions, 1 or more.</summary>
     public int NumPartitions { get; init; } = 1;
 
-    /// <summary>Replicas of a topic that does not say: default.replication.factor, 1 or more.</summary>
-    public int DefaultReplicationFactor { get; init; } = 1;
+    /// <summary>Replicas of a topic that does not say: default.replication.factor, or 0 if it is not set.</summary>
+    public int DefaultReplicationFactor { get; init; }
 
     /// <summary>Whether topics may be deleted: delete.topic.enable.</summary>
     public bool DeleteTopicEnable { get; init; } = true;
@@ -39,7 +39,7 @@ public sealed record ControllerOptions
         return new ControllerOptions
         {
             NumPartitions = config.Given.NumPartitions,
-            DefaultReplicationFactor = config.Given.DefaultReplicationFactor,
+            DefaultReplicationFactor = ReplicaKeys.ValueIn(config.Given, ReplicaKeys.Factor) ?? 0,
             DeleteTopicEnable = config.Given.IsDeleteTopicEnabled,
             CheckTopicConfigs = (image, overrides) =>
                 TopicConfig.Validate(config.In(image).Values, Nullable(overrides))

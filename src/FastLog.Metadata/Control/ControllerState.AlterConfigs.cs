@@ -91,7 +91,31 @@ public sealed partial class ControllerState
             return refusal;
         }
         AddChanges(changes, resource, rules.Current, after);
+        MarkChosenMinimum(image, alteration, changes, after);
         return null;
+    }
+
+    /// <summary>Whether the cluster stores a min.insync.replicas for this resource by itself.</summary>
+    private static bool MayHaveDefaultMinimum(ConfigResource resource) => resource == ConfigResource.AllBrokers
+        || (resource.Type == ConfigResourceType.Topic && SystemTopic.Find(resource.Name) is { GetsOwnMinimum: true });
+
+    // An operator may choose the very value that is stored. A request that replaces all configs only repeats it.
+    private static void MarkChosenMinimum(
+        MetadataImage image, ConfigAlteration alteration, List<ConfigRecord> changes, Dictionary<string, string> after)
+    {
+        const string Name = ReplicaKeys.Minimum;
+        if (!MayHaveDefaultMinimum(alteration.Resource) || !after.TryGetValue(Name, out var value))
+        {
+            return;
+        }
+        if (!alteration.ReplacesAll
+            && alteration.Operations.Any(operation => operation.Name == Name)
+            && !image.ChosenMinimums.Contains(alteration.Resource)
+            && !changes.Exists(change => change.Name == Name))
+        {
+            changes.Add(Record(alteration.Resource, Name, value));
+        }
+        changes.Find(change => change.Name == Name)?.IsChosen = true;
     }
 
     private static Refusal? Resolve(

@@ -1,3 +1,4 @@
+using System.Globalization;
 using FastLog.Configs;
 using FastLog.Configs.Spelling;
 using FastLog.Metadata.Images;
@@ -22,7 +23,16 @@ public sealed partial class ControllerState
     /// <param name="mayChange">Asked for each topic with the partitions that it is about; false refuses it with
     /// THROTTLING_QUOTA_EXCEEDED. Null for no quota.</param>
     public Decision<IReadOnlyList<CreateTopicResult>> CreateTopics(
-        MetadataImage image, IReadOnlyList<NewTopic> topics, bool validateOnly, Func<int, bool>? mayChange = null)
+        MetadataImage image, IReadOnlyList<NewTopic> topics, bool validateOnly, Func<int, bool>? mayChange = null) =>
+        CreateTopics(image, topics, validateOnly, mayChange, expectedBrokersCount: 0);
+
+    /// <summary>The same in a cluster that may still be forming, and is expected to get so many brokers.</summary>
+    internal Decision<IReadOnlyList<CreateTopicResult>> CreateTopics(
+        MetadataImage image,
+        IReadOnlyList<NewTopic> topics,
+        bool validateOnly,
+        Func<int, bool>? mayChange,
+        int expectedBrokersCount)
     {
         ArgumentNullException.ThrowIfNull(image);
         ArgumentNullException.ThrowIfNull(topics);
@@ -31,6 +41,7 @@ public sealed partial class ControllerState
         var duplicates = FindDuplicates(topics.Select(topic => topic.Name));
         var names = new TakenNames(image);
         var directories = new DirectoryPlacement(image, _options.IsSlow);
+        var defaults = new ReplicaDefaults(_options, image);
         var partitionsLeft = PartitionsPerRequestMax;
         mayChange = validateOnly ? null : mayChange;
         foreach (var topic in topics.DistinctBy(topic => topic.Name))
@@ -38,7 +49,8 @@ public sealed partial class ControllerState
             CreateTopicResult? made = null;
             var refusal = duplicates.Contains(topic.Name)
                 ? new Refusal(ErrorCode.InvalidRequest, "Duplicate topic name.")
-                : TryMake(image, topic, names, directories, mayChange, ref partitionsLeft, records, out made);
+                : CheckFormed(image, topic, defaults, expectedBrokersCount)
+                    ?? TryMake(image, topic, names, directories, defaults, mayChange, ref partitionsLeft, records, out made);
             results.Add(refusal is null
                 ? made!
                 : new CreateTopicResult { Name = topic.Name, Error = refusal.Error, Message = refusal.Message });
@@ -46,11 +58,28 @@ public sealed partial class ControllerState
         return new Decision<IReadOnlyList<CreateTopicResult>>(validateOnly ? [] : records, results);
     }
 
+    // The first brokers of a new cluster must not keep its first topics alone. Clients ask again after this error.
+    private static Refusal? CheckFormed(
+        MetadataImage image, NewTopic topic, ReplicaDefaults defaults, int expectedBrokersCount)
+    {
+        var needed = Math.Min(expectedBrokersCount, defaults.FactorWanted(topic));
+        return image.Brokers.Length < needed
+            && image.FindTopic(topic.Name) is null
+            && image.Topics.All(known => SystemTopic.Find(known.Name) is not null)
+                ? new Refusal(
+                    ErrorCode.LeaderNotAvailable,
+                    $"The cluster is still forming: the topic is to have {needed} replicas, and "
+                    + $"{image.Brokers.Length} broker(s) have registered so far. Start the others, or give the topic "
+                    + "a replication factor.")
+                : null;
+    }
+
     private Refusal? TryMake(
         MetadataImage image,
         NewTopic topic,
         TakenNames names,
         DirectoryPlacement directories,
+        ReplicaDefaults defaults,
         Func<int, bool>? mayChange,
         ref int partitionsLeft,
         List<MetadataRecord> records,
@@ -63,7 +92,7 @@ public sealed partial class ControllerState
             ?? names.Check(topic.Name)
             ?? CheckConfigs(image, topic, overrides)
             ?? CheckRestoredIsTiered(topic, overrides)
-            ?? TryPlace(image, topic, _options.PreferenceOf(image, overrides), partitionsLeft, out replicas);
+            ?? TryPlace(image, topic, defaults, _options.PreferenceOf(image, overrides), partitionsLeft, out replicas);
         if (refusal is not null)
         {
             return refusal;
@@ -78,9 +107,19 @@ public sealed partial class ControllerState
         var id = _newId();
         Invariant.Check(image.FindTopic(id) is null, "a new topic id is used by no topic");
         records.Add(RecordVersions.Versioned(new TopicRecord { Name = topic.Name, TopicId = id }));
+        var hasUsualFactor = replicas[0].Length >= ReplicaDefaults.UsualFactor;
+        // Brokers ask for a minimum of 1 by themselves only for a topic with fewer replicas.
+        var isChosen = hasUsualFactor && overrides.GetValueOrDefault(ReplicaKeys.Minimum) == "1";
+        if (hasUsualFactor && defaults.MinimumOf(topic.Name) is { } minimum)
+        {
+            overrides.TryAdd(ReplicaKeys.Minimum, minimum.ToString(CultureInfo.InvariantCulture));
+        }
+        var resource = new ConfigResource(ConfigResourceType.Topic, topic.Name);
         foreach (var (name, value) in overrides)
         {
-            records.Add(TopicConfig(topic.Name, name, value));
+            var record = Record(resource, name, value);
+            record.IsChosen = isChosen && name == ReplicaKeys.Minimum && MayHaveDefaultMinimum(resource);
+            records.Add(RecordVersions.Versioned(record));
         }
         AddPartitionRecords(records, image, directories, id, firstIndex: 0, replicas, topic.Restored?.LeaderEpoch ?? 0);
         if (topic.Restored is { } restored)
@@ -101,15 +140,6 @@ public sealed partial class ControllerState
         };
         return null;
     }
-
-    private static MetadataRecord TopicConfig(string topic, string name, string? value) =>
-        RecordVersions.Versioned(new ConfigRecord
-        {
-            ResourceType = (sbyte)ConfigResourceType.Topic,
-            ResourceName = topic,
-            Name = name,
-            Value = value,
-        });
 
     private Refusal? CheckConfigs(MetadataImage image, NewTopic topic, Dictionary<string, string> overrides)
     {
@@ -137,7 +167,12 @@ public sealed partial class ControllerState
     }
 
     private Refusal? TryPlace(
-        MetadataImage image, NewTopic topic, LeaderPreference? preference, int partitionsMax, out int[][] replicas)
+        MetadataImage image,
+        NewTopic topic,
+        ReplicaDefaults defaults,
+        LeaderPreference? preference,
+        int partitionsMax,
+        out int[][] replicas)
     {
         replicas = [];
         if (topic.Assignments.Count > 0)
@@ -158,8 +193,7 @@ public sealed partial class ControllerState
                 ErrorCode.InvalidPartitions, "Number of partitions was set to an invalid non-positive value.");
         }
         var partitionsCount = topic.PartitionsCount == -1 ? _options.NumPartitions : topic.PartitionsCount;
-        var replicationFactor =
-            topic.ReplicationFactor == -1 ? _options.DefaultReplicationFactor : topic.ReplicationFactor;
+        var replicationFactor = topic.ReplicationFactor == -1 ? defaults.Factor : topic.ReplicationFactor;
         return partitionsCount > partitionsMax
             ? TooManyPartitions
             : ReplicaPlacement.TryPlace(

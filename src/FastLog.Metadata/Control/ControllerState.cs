@@ -27,7 +27,6 @@ public sealed partial class ControllerState
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(newId);
         Invariant.Check(options.NumPartitions > 0, "num.partitions is 1 or more");
-        Invariant.Check(options.DefaultReplicationFactor > 0, "default.replication.factor is 1 or more");
         _options = options;
         _newId = newId;
     }

@@ -6,8 +6,9 @@ namespace FastLog.Metadata.Control;
 /// <summary>
 /// Which brokers hold the replicas of new partitions. Each partition starts one rack further than the one before, and
 /// takes one broker of each rack in turn; so leaders and replicas are spread over racks first and over brokers then.
-/// Leaders are never fenced, and of each rack fenced brokers come last. Cordoned brokers get nothing.
-/// A topic that prefers some racks gets its replicas there first, also while such a rack is down.
+/// Leaders are never fenced, and of each rack fenced brokers come last. One that is shutting down counts as fenced.
+/// Cordoned brokers get nothing. A topic that prefers some racks gets its replicas there first, also while such a rack
+/// is down.
 /// </summary>
 internal sealed class ReplicaPlacement
 {
@@ -19,30 +20,16 @@ internal sealed class ReplicaPlacement
 
     private ReplicaPlacement(MetadataImage image, int seed)
     {
-        var brokers = new List<BrokerImage>();
-        foreach (var broker in image.Brokers)
-        {
-            if (image.IsCordoned(broker.Id))
-            {
-                _cordonedCount++;
-                continue;
-            }
-
-            // A broker that has stopped is fenced, and keeps the mark of its shutdown until it registers again.
-            if (broker.IsFenced || !broker.IsInControlledShutdown)
-            {
-                brokers.Add(broker);
-            }
-        }
-
-        _unfencedCount = brokers.Count(broker => !broker.IsFenced);
+        var brokers = image.Brokers.ToArray().Where(broker => !image.IsCordoned(broker.Id)).ToList();
+        _cordonedCount = image.Brokers.Length - brokers.Count;
+        _unfencedCount = brokers.Count(broker => broker.IsActive);
         _racks = [.. brokers
             .GroupBy(broker => broker.Rack)
             .OrderBy(rack => rack.Key, StringComparer.Ordinal)
             .Select(rack => new Rack(
                 rack.Key,
-                [.. rack.Where(broker => !broker.IsFenced).Select(broker => broker.Id)],
-                [.. rack.Where(broker => broker.IsFenced).Select(broker => broker.Id)]))];
+                [.. rack.Where(broker => broker.IsActive).Select(broker => broker.Id)],
+                [.. rack.Where(broker => !broker.IsActive).Select(broker => broker.Id)]))];
         _random = new Random(seed);
         _turn = seed;
     }

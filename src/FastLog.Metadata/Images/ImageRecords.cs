@@ -22,10 +22,10 @@ public static class ImageRecords
         var topics = image.Topics.ToList();
         topics.ForEach(topic => AddTopic(records, topic));
         Add(records, topics.SelectMany(topic =>
-            Configs(new ConfigResource(ConfigResourceType.Topic, topic.Name), topic.Overrides)));
+            Configs(image, new ConfigResource(ConfigResourceType.Topic, topic.Name), topic.Overrides)));
         Add(records, image.Configs
             .OrderBy(pair => pair.Key.Type).ThenBy(pair => pair.Key.Name, StringComparer.Ordinal)
-            .SelectMany(pair => Configs(pair.Key, pair.Value)));
+            .SelectMany(pair => Configs(image, pair.Key, pair.Value)));
         Add(records, image.Kept.Quotas);
         if (image.NextProducerId > 0)
         {
@@ -58,7 +58,7 @@ public static class ImageRecords
     }
 
     private static IEnumerable<ConfigRecord> Configs(
-        ConfigResource resource, IReadOnlyDictionary<string, string> values) => values
+        MetadataImage image, ConfigResource resource, IReadOnlyDictionary<string, string> values) => values
             .OrderBy(pair => pair.Key, StringComparer.Ordinal)
             .Select(pair => new ConfigRecord
             {
@@ -66,5 +66,6 @@ public static class ImageRecords
                 ResourceName = resource.Name,
                 Name = pair.Key,
                 Value = pair.Value,
+                IsChosen = pair.Key == ReplicaKeys.Minimum && image.ChosenMinimums.Contains(resource),
             });
 }

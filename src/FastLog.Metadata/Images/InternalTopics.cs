@@ -18,6 +18,9 @@ public static class InternalTopics
     /// <summary>The metadata log itself; no topic of the image, and nobody may create one of that name.</summary>
     public const string ClusterMetadata = "__cluster_metadata";
 
+    /// <summary>The definitions and the catalog of Iceberg tables. To clients it is a topic like any other.</summary>
+    internal const string Tables = "_fastlog_tables";
+
     /// <summary>
     /// The configuration of <see cref="ShareGroupState"/> from share.version 1 on. Its coordinators prune it:
     /// Kafka's updates build on each other, so compaction would lose acknowledgements.

@@ -24,6 +24,7 @@ public sealed class MetadataDraft
     private RemoteFolder? _clusterFolder;
     private ImmutableList<RemoteFolder> _retiredFolders;
     private ImmutableSortedDictionary<Guid, MirrorImage> _mirrors;
+    private ImmutableHashSet<ConfigResource> _chosenMinimums;
     private long _nextProducerId;
     private long _lastOffset;
     private int _lastEpoch;
@@ -36,6 +37,7 @@ public sealed class MetadataDraft
         _before = before;
         (_clusterFolder, _retiredFolders) = (before.ClusterFolder, before.RetiredFolders);
         _mirrors = before.Mirrors;
+        _chosenMinimums = before.ChosenMinimums;
         _nextProducerId = before.NextProducerId;
         _lastOffset = before.LastOffset;
         _lastEpoch = before.LastEpoch;
@@ -154,6 +156,7 @@ public sealed class MetadataDraft
             ClusterFolder = _clusterFolder,
             RetiredFolders = _retiredFolders,
             Mirrors = _mirrors,
+            ChosenMinimums = _chosenMinimums,
         };
         return new MetadataDelta(
             _before,
@@ -222,6 +225,7 @@ public sealed class MetadataDraft
         var draft = FindTopic(record.TopicId);
         _topics[record.TopicId] = null;
         _topicsByName.Remove(draft.Name);
+        _chosenMinimums = _chosenMinimums.Remove(new(ConfigResourceType.Topic, draft.Name));
     }
 
     private void Apply(RemoteFolderRecord record)
@@ -275,14 +279,17 @@ public sealed class MetadataDraft
 
     private void Apply(ConfigRecord record)
     {
-        var type = (ConfigResourceType)record.ResourceType;
-        if (type == ConfigResourceType.Topic)
+        var resource = new ConfigResource((ConfigResourceType)record.ResourceType, record.ResourceName);
+        if (record.Name == ReplicaKeys.Minimum)
+        {
+            _chosenMinimums = record.IsChosen ? _chosenMinimums.Add(resource) : _chosenMinimums.Remove(resource);
+        }
+        if (resource.Type == ConfigResourceType.Topic)
         {
             // A configuration outlives its topic by no record; one without a topic is nobody's.
             FindTopic(record.ResourceName)?.Apply(record);
             return;
         }
-        var resource = new ConfigResource(type, record.ResourceName);
         _configs ??= new Dictionary<ConfigResource, IReadOnlyDictionary<string, string>>(_before.Configs);
         var values = _configs.TryGetValue(resource, out var old)
             ? new Dictionary<string, string>(old, StringComparer.Ordinal)

@@ -75,6 +75,10 @@ public sealed class MetadataImage
     /// <summary>Records about who may do what. Another object only when one has changed.</summary>
     internal KeptRecords Kept { get; init; } = KeptRecords.None;
 
+    /// <summary>Where an operator has set <c>min.insync.replicas</c>, among the places where the cluster also stores
+    /// one by itself. Kafka and earlier releases forget this, and the value then counts as the cluster's.</summary>
+    internal ImmutableHashSet<ConfigResource> ChosenMinimums { get; init; } = [];
+
     internal TopicTable TopicTable { get; }
 
     /// <summary>The image before the first record.</summary>

@@ -11,7 +11,7 @@ internal static class TopicCommand
 {
     /// <summary>The command.</summary>
     public static Command Create() => new(
-        "topic", "Create, list, describe, alter and delete topics; add partitions, delete old records.")
+        "topic", "Create, list, describe, alter and delete topics; add partitions or replicas, delete old records.")
     {
         CreateTopic(),
         ListTopics(),
@@ -19,6 +19,7 @@ internal static class TopicCommand
         AlterTopicCommand.Create(),
         DeleteTopic(),
         AddPartitions(),
+        ReplicateCommand.Create(),
         DeleteRecordsCommand.Create(),
     };
 

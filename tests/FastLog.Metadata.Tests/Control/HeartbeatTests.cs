@@ -61,7 +61,7 @@ public sealed class HeartbeatTests : BrokerRunTests
         Cluster.Create(new NewTopic { Name = "old", Assignments = [new(0, [1, 2])] });
         var topic = new NewTopic { Name = "new", PartitionsCount = 2, ReplicationFactor = 2 };
         Beat(1, wantsShutdown: true);
-        Assert.Equal(ErrorCode.InvalidReplicationFactor, Cluster.Create(topic).Error);
+        Assert.Equal(ErrorCode.None, Cluster.Create(topic, validateOnly: true).Error);
         Beat(2);
         Assert.True(Beat(1, wantsShutdown: true).ShouldShutDown);
 

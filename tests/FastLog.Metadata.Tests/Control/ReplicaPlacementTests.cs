@@ -33,20 +33,18 @@ public sealed class ReplicaPlacementTests
     }
 
     [Fact]
-    public void Who_is_fenced_never_leads_and_who_is_stopping_gets_nothing()
+    public void Who_is_fenced_or_stopping_never_leads_and_comes_last_in_its_rack()
     {
         Start(4, id => id < 3 ? "a" : "b");
-        _cluster.RegisterFenced(3);
+        _cluster.Register(TestCluster.Registration(2) with { Rack = "a", IsFenced = true });
         var stopping = BrokerRecords.ToShutdownRecord(_cluster.Image.FindBroker(4)!);
         _cluster.Apply([RecordVersions.Versioned(stopping)]);
 
-        var replicas = Place(partitions: 20, replicationFactor: 3);
-
-        Assert.All(replicas, brokers => Assert.Equal([1, 2, 3], brokers.Order()));
-        Assert.All(replicas, brokers => Assert.NotEqual(3, brokers[0]));
+        Assert.All(Place(partitions: 20, replicationFactor: 2), brokers => Assert.Equal([1, 3], brokers.Order()));
+        Assert.All(Place(partitions: 20, replicationFactor: 4), brokers => Assert.True(brokers[0] is 1 or 3));
         Assert.Contains(
-            "only 3 broker(s)",
-            ReplicaPlacement.TryPlace(_cluster.Image, 1, 4, 0, out _)!.Message,
+            "only 4 broker(s)",
+            ReplicaPlacement.TryPlace(_cluster.Image, 1, 5, 0, out _)!.Message,
             StringComparison.Ordinal);
     }
 

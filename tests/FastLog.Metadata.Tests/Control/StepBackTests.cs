@@ -83,6 +83,11 @@ public sealed class StepBackTests
             Assignments = [new(0, [1, 2, 3])],
             Configs = insyncMin is null ? [] : [new("min.insync.replicas", insyncMin)],
         });
+        if (insyncMin is null)
+        {
+            // As in a topic from before new ones got a minimum of their own.
+            _cluster.Alter(new ConfigAlteration(new(ConfigResourceType.Topic, "t"), [], ReplacesAll: true));
+        }
     }
 
     private string StepBack(params Ailment[] ailments)

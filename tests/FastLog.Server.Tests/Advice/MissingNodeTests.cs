@@ -129,7 +129,7 @@ public sealed class MissingNodeTests
     [Fact]
     public async Task New_topics_get_one_replica()
     {
-        await using var cluster = new OperatedCluster(1);
+        await using var cluster = new OperatedCluster(1, "default.replication.factor=1");
         await cluster.StartAsync(1, 2, 3);
 
         await cluster.UntilAdvisedAsync("new-topics", "Set default.replication.factor=3 on all nodes");

@@ -14,7 +14,6 @@ internal sealed class DemoCluster : IAsyncDisposable
     private const int UsualBrokerPort = 9092;
     private const int UsualConsolePort = 9644;
     private const int UsualRegistryPort = 8081;
-    private const int ReplicasCountMax = 3;
 
     private static readonly string[] Racks = ["a", "b", "c"];
     private static readonly TimeSpan StartTimeMax = TimeSpan.FromSeconds(60);
@@ -92,7 +91,6 @@ internal sealed class DemoCluster : IAsyncDisposable
                 $"http.listeners={(id == 1 ? cluster.ConsoleAddress : "http://127.0.0.1:0")}",
                 $"schema.registry.listeners={(id == 1 ? cluster.RegistryAddress : "")}",
                 $"iceberg.warehouse.url={new Uri(Path.Combine(directory, "warehouse")).AbsoluteUri}",
-                $"default.replication.factor={Math.Min(count, ReplicasCountMax)}",
                 "group.initial.rebalance.delay.ms=0",
                 "log.retention.check.interval.ms=1000",
                 "log.initial.task.delay.ms=0",

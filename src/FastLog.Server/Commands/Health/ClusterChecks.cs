@@ -8,27 +8,6 @@ namespace FastLog.Server.Commands.Health;
 /// <summary>Judges what brokers say of their disks, replicas and configs; asks nobody.</summary>
 internal static class ClusterChecks
 {
-    private const int UsualReplicasCount = 3;
-
-    /// <summary>Says that a cluster which could keep three copies of new topics keeps one. That is no warning: it may
-    /// be meant, and scripts wait until there is none.</summary>
-    /// <param name="brokersCount">How many brokers are registered.</param>
-    /// <param name="configs">Those of one broker.</param>
-    public static IEnumerable<HealthCheck> NewTopics(int brokersCount, IEnumerable<ConfigEntry> configs) =>
-        brokersCount >= UsualReplicasCount
-        && configs.Any(config => config is { Name: "default.replication.factor", Value: "1" })
-            ?
-            [
-                new HealthCheck(
-                    "new-topics",
-                    HealthStatus.Ok,
-                    $"new topics get one replica although there are {brokersCount} brokers, so one stopped broker "
-                        + "takes them offline",
-                    $"Set default.replication.factor={UsualReplicasCount} on all nodes, or create topics with "
-                        + $"--replication-factor {UsualReplicasCount}."),
-            ]
-            : [];
-
     /// <summary>A fault for which a node gives up leadership explains why its replicas are out of sync, and a store
     /// that fails explains why its uploads wait.</summary>
     public static HealthCheck OfAilment(NodeAilment ailment, IEnumerable<UploadFacts> uploads, Causes causes)

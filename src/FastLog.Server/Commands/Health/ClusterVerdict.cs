@@ -1,4 +1,5 @@
 using FastLog.Cluster.Health;
+using FastLog.Operations.Moves;
 
 namespace FastLog.Server.Commands.Health;
 
@@ -12,6 +13,7 @@ internal static class ClusterVerdict
         var uploads = brokers.Where(broker => broker.Failure is null)
             .Select(broker => ClusterChecks.Uploads(broker.Id, broker.StoreProblem, broker.Directories)).ToList();
         var ailments = brokers.SelectMany(broker => broker.Ailments).Distinct().ToList();
+        var replicasCount = MoreCopies.ReplicasCountFor(attendance.Brokers.Select(broker => broker.IsCordoned));
 
         // The first check that is about a node becomes the cause of the later ones. So the nodes are judged before
         // the quorum and the partitions that miss them.
@@ -40,7 +42,8 @@ internal static class ClusterVerdict
             .. UploadFacts.Check(uploads).Where(check => check.Status != HealthStatus.Ok || !attendance.IsStale),
             .. facts.Checks,
             .. brokers.SelectMany(broker => LimitChecks.Of(broker, ailments)),
-            .. ClusterChecks.NewTopics(attendance.Brokers.Count, facts.Configs),
+            .. facts.Partitions is { } topics && !attendance.IsStale ? CopyChecks.OfTopics(replicasCount, topics) : [],
+            .. CopyChecks.OfNewTopics(replicasCount, facts.Configs),
         ];
         return CheckReport.Of(InOrder([.. BacklogCheck.WithoutDenied(checks)], lost));
     }

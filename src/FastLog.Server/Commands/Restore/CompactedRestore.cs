@@ -23,7 +23,6 @@ internal sealed class CompactedRestore(RestoreJob job, NewTopic topic, SavedTopi
         ["message.timestamp.type"] = "CreateTime",
         ["message.timestamp.before.max.ms"] = long.MaxValue.ToString(CultureInfo.InvariantCulture),
         ["message.timestamp.after.max.ms"] = long.MaxValue.ToString(CultureInfo.InvariantCulture),
-        ["min.insync.replicas"] = "1",
     };
 
     private bool _hasLoaded;

@@ -16,7 +16,7 @@ internal sealed class NewTopicOptions
 
     private readonly Option<short?> _replicationFactor = new("--replication-factor", "-r")
     {
-        Description = "The number of replicas of each partition. Default: the broker's default.replication.factor.",
+        Description = "The number of replicas of each partition. Default: the cluster's choice, usually 3.",
         HelpName = "N",
     };
 

@@ -46,12 +46,11 @@ public sealed class ClusterHealthTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Three_brokers_that_make_topics_of_one_replica_say_so()
+    public void Three_brokers_that_make_topics_of_one_replica_say_so()
     {
-        await UntilAsync(checks => Has(checks, HealthStatus.Ok, "topics get one replica although there are 3 brokers"));
-
-        Assert.Empty(ClusterChecks.NewTopics(2, [FactorOf("1")]));
-        Assert.Empty(ClusterChecks.NewTopics(3, [FactorOf("3")]));
+        Assert.Equal(HealthStatus.Ok, Assert.Single(CopyChecks.OfNewTopics(3, [FactorOf("1")])).Status);
+        Assert.Empty(CopyChecks.OfNewTopics(2, [FactorOf("1")]));
+        Assert.Empty(CopyChecks.OfNewTopics(3, [FactorOf("3")]));
 
         static ConfigEntry FactorOf(string value) => new("default.replication.factor", value, default, true, false);
     }

@@ -1,0 +1,253 @@
+using FastLog.Configs;
+using FastLog.Metadata.Configs;
+using FastLog.Metadata.Control;
+using FastLog.Metadata.Images;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+
+namespace FastLog.Metadata.Tests.Control;
+
+/// <summary>How many copies topics get where nobody chose, and how the cluster's own topics grow.</summary>
+public sealed class CopiesTests
+{
+    private const string Minimum = "min.insync.replicas";
+    private const string Offsets = InternalTopics.ConsumerOffsets;
+
+    private TestCluster _cluster = new();
+
+    [Theory]
+    [InlineData(1, 1, null)]
+    [InlineData(2, 2, null)]
+    [InlineData(3, 3, "2")]
+    [InlineData(5, 3, "2")]
+    public void A_new_topic_gets_up_to_three_replicas(int brokers, int replicas, string? minimum)
+    {
+        _cluster = new(brokers: brokers);
+
+        Assert.Equal((replicas, minimum), Create("t"));
+    }
+
+    [Fact]
+    public void Brokers_that_are_down_or_stopping_count_and_cordoned_ones_do_not()
+    {
+        _cluster.RegisterFenced(2);
+        _cluster.Register(TestCluster.Registration(3) with { IsInControlledShutdown = true });
+        Assert.Equal((3, "2"), Create("t"));
+        Assert.Equal([1], _cluster.Image.FindPartition("t", 0)!.Isr);
+
+        Set(Cordons.ResourceOf(2), "cordoned.log.dirs", "*");
+        Assert.Equal((2, null), Create("u"));
+    }
+
+    [Fact]
+    public void The_request_chooses_first()
+    {
+        _cluster = new(brokers: 4);
+
+        Assert.Equal((1, null), Create(new NewTopic { Name = "one", ReplicationFactor = 1 }));
+        Assert.Equal((4, "2"), Create(new NewTopic { Name = "four", ReplicationFactor = 4 }));
+        Assert.Equal((3, "1"), Create(new NewTopic { Name = "lax", Configs = [new(Minimum, "1")] }));
+        Assert.Equal((3, "2"), Create(new NewTopic { Name = "placed", Assignments = [new(0, [3, 2, 1])] }));
+    }
+
+    [Theory]
+    [InlineData("default.replication.factor=1", 1, null)]
+    [InlineData("default.replication.factor=4", 4, "2")]
+    [InlineData("min.insync.replicas=1", 3, null)]
+    [InlineData("min.insync.replicas=3", 3, null)]
+    public void The_files_of_brokers_count_on_a_dedicated_controller(string line, int replicas, string? minimum)
+    {
+        Start(line, 1, 2, 3, 4);
+
+        Assert.Equal((replicas, minimum), Create("t"));
+    }
+
+    [Fact]
+    public void A_factor_that_was_chosen_is_not_lowered_to_fit()
+    {
+        _cluster = new(OptionsOf("default.replication.factor=3"), brokers: 2);
+
+        Assert.Equal(ErrorCode.InvalidReplicationFactor, _cluster.Create(new NewTopic { Name = "t" }).Error);
+    }
+
+    [Fact]
+    public void The_controllers_own_1_is_no_choice_but_an_operators_is_also_after_a_snapshot()
+    {
+        _cluster = new(brokers: 3);
+        StoreOneForAllBrokers();
+        Assert.Equal((3, "2"), Create("before"));
+
+        // A tool that replaces all configs sends back what it has read.
+        _cluster.Alter(new ConfigAlteration(
+            ConfigResource.AllBrokers, [new(Minimum, ConfigOperationKind.Set, "1")], ReplacesAll: true));
+        Assert.Equal((3, "2"), Create("repeated"));
+
+        Set(ConfigResource.AllBrokers, Minimum, "1");
+        _cluster.Delete(new TopicReference("before", default), new TopicReference("repeated", default));
+        var snapshot = ImageRecords.Of(_cluster.Image);
+        _cluster = new(brokers: 0);
+        _cluster.Apply(snapshot);
+        Assert.Equal((3, null), Create("after"));
+    }
+
+    [Fact]
+    public void A_files_minimum_reaches_new_topics_behind_the_controllers_own_1()
+    {
+        Start("min.insync.replicas=3", 1, 2, 3);
+        StoreOneForAllBrokers();
+
+        Assert.Equal((3, "3"), Create("t"));
+    }
+
+    [Fact]
+    public void A_forming_cluster_holds_back_only_topics_that_would_get_too_few_replicas()
+    {
+        _cluster = new(brokers: 2);
+        Assert.Equal(ErrorCode.LeaderNotAvailable, Try(new() { Name = "t" }, voters: 3));
+        Assert.Equal(ErrorCode.LeaderNotAvailable, Try(new() { Name = Offsets, ReplicationFactor = 2 }, voters: 5));
+        Assert.Equal(ErrorCode.None, Try(new() { Name = "t", ReplicationFactor = 2 }, voters: 3));
+        Assert.Equal(ErrorCode.None, Try(new() { Name = "t" }, voters: 2));
+
+        // A cluster that users have put topics into has formed.
+        Create(new NewTopic { Name = "first", ReplicationFactor = 1 });
+        Assert.Equal(ErrorCode.None, Try(new() { Name = "t" }, voters: 3));
+
+        ErrorCode Try(NewTopic topic, int voters) =>
+            _cluster.State.CreateTopics(_cluster.Image, [topic], true, null, voters).Result[0].Error;
+    }
+
+    [Theory]
+    [InlineData(Offsets, null)]
+    [InlineData(InternalTopics.TransactionState, "1")]
+    [InlineData(InternalTopics.TransactionState, "2")]
+    [InlineData(InternalTopics.ShareGroupState, "2")]
+    [InlineData(InternalTopics.Schemas, "1")]
+    [InlineData(InternalTopics.Tables, null)]
+    public void A_system_topic_grows_with_each_broker_and_needs_two_once_three_are_in_sync(string name, string? stored)
+    {
+        Create(new NewTopic { Name = name, Configs = stored is null ? [] : [new(Minimum, stored)] });
+        Create("of-a-user");
+        Assert.False(Grow());
+
+        _cluster.StartBroker(2);
+        Assert.True(Grow());
+        CatchUp(name);
+        Assert.False(Grow());
+        Assert.Equal((2, stored is null ? null : "1"), CopiesOf(name));
+
+        _cluster.StartBroker(3);
+        _cluster.StartBroker(4);
+        Assert.True(Grow());
+        Assert.False(Grow());
+        Assert.Equal((3, stored is null ? null : "1"), CopiesOf(name));
+
+        CatchUp(name);
+        Assert.True(Grow());
+        Assert.False(Grow());
+        Assert.Equal((3, "2"), CopiesOf(name));
+        Assert.Equal(1, _cluster.Image.FindPartition(name, 0)!.Replicas[0]);
+        Assert.Equal((1, null), CopiesOf("of-a-user"));
+    }
+
+    [Fact]
+    public void It_grows_onto_no_broker_that_is_down_cordoned_or_being_drained()
+    {
+        Create(Offsets);
+        _cluster.RegisterFenced(2);
+        _cluster.StartBroker(3);
+        _cluster.StartBroker(4);
+        Set(Cordons.ResourceOf(3), "cordoned.log.dirs", "*");
+        Create(new NewTopic { Name = "leaving", Assignments = [new(0, [4])] });
+        _cluster.Apply(_cluster.State.AlterReassignments(_cluster.Image, [new("leaving", 0, [1])]).Records);
+
+        Assert.False(Grow());
+    }
+
+    [Fact]
+    public void Added_replicas_go_to_other_racks_and_are_spread_over_their_brokers()
+    {
+        _cluster.Register(TestCluster.Registration(1) with { Rack = "a" });
+        Create(new NewTopic { Name = Offsets, PartitionsCount = 6 });
+        foreach (var (id, rack) in new[] { (2, "a"), (3, "b"), (4, "b"), (5, "c") })
+        {
+            _cluster.Register(TestCluster.Registration(id) with { Rack = rack });
+        }
+
+        Grow();
+
+        Assert.Equal(
+            [(1, 6), (3, 3), (4, 3), (5, 6)],
+            _cluster.Image.AllPartitions().SelectMany(one => one.Partition.Replicas).CountBy(id => id)
+                .Select(count => (count.Key, count.Value)).Order());
+    }
+
+    [Fact]
+    public void A_factor_and_a_minimum_that_were_chosen_stay()
+    {
+        Create(Offsets);
+        Create(new NewTopic { Name = InternalTopics.TransactionState, Configs = [new(Minimum, "1")] });
+        Set(new(ConfigResourceType.Topic, InternalTopics.TransactionState), Minimum, "1");
+        Start("offsets.topic.replication.factor=1", 1, 2, 3);
+
+        Grow();
+        CatchUp(InternalTopics.TransactionState);
+
+        Assert.False(Grow());
+        Assert.Equal(((1, null), (3, "1")), (CopiesOf(Offsets), CopiesOf(InternalTopics.TransactionState)));
+    }
+
+    private static ControllerOptions OptionsOf(string line) => ControllerOptions.From(
+        new LiveBrokerConfig(BrokerConfig.Parse(ServerProperties.Parse(line), "localhost").Config));
+
+    private void Start(string line, params int[] ids)
+    {
+        foreach (var broker in ids.Select(TestCluster.Registration))
+        {
+            _cluster.Register(broker with
+            {
+                Features = [.. broker.Features, .. ReplicaKeys.FeaturesOf(OptionsOf(line).Config.Given)],
+            });
+        }
+    }
+
+    private void StoreOneForAllBrokers() => _cluster.Apply(
+    [
+        RecordVersions.Versioned(new ConfigRecord
+        {
+            ResourceType = (sbyte)ConfigResourceType.Broker, ResourceName = "", Name = Minimum, Value = "1",
+        }),
+    ]);
+
+    private void Set(ConfigResource resource, string key, string value) => Assert.Equal(
+        ErrorCode.None,
+        _cluster.Alter(new ConfigAlteration(resource, [new(key, ConfigOperationKind.Set, value)], false)).Error);
+
+    private (int, string?) Create(string name) => Create(new NewTopic { Name = name });
+
+    private (int, string?) Create(NewTopic topic)
+    {
+        Assert.Equal(ErrorCode.None, _cluster.Create(topic).Error);
+        return CopiesOf(topic.Name);
+    }
+
+    private (int, string?) CopiesOf(string name)
+    {
+        var topic = _cluster.Image.FindTopic(name)!;
+        return (topic.Partitions[0].Replicas.Length, topic.Overrides.GetValueOrDefault(Minimum));
+    }
+
+    private bool Grow()
+    {
+        var records = _cluster.State.GrowSystemTopics(_cluster.Image).Records;
+        _cluster.Apply(records);
+        return records.Count > 0;
+    }
+
+    private void CatchUp(string name)
+    {
+        var topic = _cluster.Image.FindTopic(name)!;
+        var change = new PartitionRules(_cluster.State.Options, _cluster.Image, topic).Change(0);
+        change.Isr = topic.Partitions[0].Replicas;
+        _cluster.Apply([RecordVersions.Versioned(change.ToRecord()!)]);
+    }
+}
