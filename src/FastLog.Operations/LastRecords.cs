@@ -15,10 +15,21 @@ public static class LastRecords
     /// <param name="cancellationToken">Gives up.</param>
     /// <returns>The offsets; the end where none of a partition's records is among the last.</returns>
     /// <exception cref="KafkaException">A partition cannot be read.</exception>
-    public static async Task<Dictionary<TopicAndPartition, long>> FindAsync(
+    public static Task<Dictionary<TopicAndPartition, long>> FindAsync(
         ConsumerOptions options,
         IReadOnlyDictionary<TopicAndPartition, (long First, long End)> ranges,
         long count,
+        CancellationToken cancellationToken) =>
+        FindWithinAsync(options, ranges, count, default, onRead: null, cancellationToken);
+
+    /// <summary>The same, counting only the records within a range of time. That can take long, so
+    /// <paramref name="onRead"/> hears how many offsets each fetch has searched.</summary>
+    internal static async Task<Dictionary<TopicAndPartition, long>> FindWithinAsync(
+        ConsumerOptions options,
+        IReadOnlyDictionary<TopicAndPartition, (long First, long End)> ranges,
+        long count,
+        TimeRange times,
+        Action<long>? onRead,
         CancellationToken cancellationToken)
     {
         await using var consumer = new Consumer(options with { FollowsRecreatedTopics = false });
@@ -37,7 +48,8 @@ public static class LastRecords
             {
                 using var fetched = await consumer.ReadAsync(cancellationToken).ConfigureAwait(false);
                 var partition = new TopicAndPartition(fetched.Topic, fetched.Partition);
-                if (tails[partition].Take(fetched))
+                onRead?.Invoke(Math.Min(fetched.NextOffset, tails[partition].Until) - fetched.WantedOffset);
+                if (tails[partition].Take(fetched, times, count))
                 {
                     consumer.Unassign(partition);
                 }
@@ -84,11 +96,13 @@ public static class LastRecords
     /// <summary>The end of one partition, as far back as it was read.</summary>
     private sealed class Tail(long first, long end)
     {
-        private readonly List<(long Offset, long TimestampMs)> _reading = [];
+        private readonly Queue<(long Offset, long TimestampMs)> _reading = [];
         private long _from = end;
-        private long _until = end;
 
         public List<(long Offset, long TimestampMs)> Records { get; private set; } = [];
+
+        /// <summary>Where the window that is being read ends.</summary>
+        public long Until { get; private set; } = end;
 
         public bool IsReading { get; private set; }
 
@@ -97,24 +111,30 @@ public static class LastRecords
         /// <summary>Starts to read what lies before; returns where.</summary>
         public long GoBack(long offsets)
         {
-            _until = _from;
+            Until = _from;
             _from = Math.Max(first, _from - offsets);
             IsReading = true;
             return _from;
         }
 
         /// <summary>Takes records; true when all up to where it was read before are there.</summary>
-        public bool Take(FetchedRecords fetched)
+        public bool Take(FetchedRecords fetched, TimeRange times, long count)
         {
             foreach (var record in fetched)
             {
-                if (record.Offset < _until)
+                if (record.Offset < Until && times.Contains(record.TimestampMs))
                 {
-                    _reading.Add((record.Offset, record.TimestampMs));
+                    _reading.Enqueue((record.Offset, record.TimestampMs));
+                }
+
+                // After a long way back, a window may hold far more records than are wanted.
+                if (_reading.Count > count)
+                {
+                    _reading.Dequeue();
                 }
             }
 
-            if (fetched.NextOffset < _until)
+            if (fetched.NextOffset < Until)
             {
                 return false;
             }

@@ -12,10 +12,9 @@ internal sealed class OwnClient(string servers) : MeasuredClient, IDeliveryHandl
         Serdes.Utf8,
         Serdes.Utf8);
 
-    private readonly Consumer _bytes = new(new ConsumerOptions { BootstrapServers = servers });
+    private readonly Consumer _bytes = new(OptionsFor(servers));
 
-    private readonly Consumer<string, string> _texts =
-        new(new ConsumerOptions { BootstrapServers = servers }, Serdes.Utf8, Serdes.Utf8);
+    private readonly Consumer<string, string> _texts = new(OptionsFor(servers), Serdes.Utf8, Serdes.Utf8);
 
     private int _storedCount;
 
@@ -85,6 +84,10 @@ internal sealed class OwnClient(string servers) : MeasuredClient, IDeliveryHandl
 
         Unassign(_texts.Untyped);
     }
+
+    // The same isolation as the client that it is compared with.
+    private static ConsumerOptions OptionsFor(string servers) =>
+        new() { BootstrapServers = servers, IsolationLevel = IsolationLevel.ReadUncommitted };
 
     private static void Unassign(Consumer consumer) => consumer.Assignment.ToList().ForEach(consumer.Unassign);
 }

@@ -16,7 +16,6 @@ await using var consumer = new Consumer(new ConsumerOptions
     GroupId = "invoices",
     GroupInstanceId = name,
     EnableAutoCommit = false,
-    IsolationLevel = IsolationLevel.ReadCommitted,
 });
 
 // Finishes any transaction that a killed process of this name left open, before the committed offsets are read.

@@ -149,7 +149,9 @@ public sealed partial class Consumer : IAsyncDisposable
         }
     }
 
-    /// <summary>The end of the partition as of the last fetch; null before the first.</summary>
+    /// <summary>The end of the partition as of the last fetch; null before the first. With read_committed, the
+    /// position stays below it while a transaction is open: <see cref="FetchedRecords.IsAtEnd"/> tells when all that
+    /// can be read has been read.</summary>
     /// <exception cref="ArgumentException">The partition is not assigned.</exception>
     public long? HighWatermark(TopicAndPartition partition)
     {

@@ -42,7 +42,8 @@ public sealed partial class FetchedRecords : IDisposable
     /// <summary>The offset after the last of the records: where reading goes on.</summary>
     public long NextOffset { get; private set; }
 
-    /// <summary>The end of the partition when the broker answered; below the last stable offset's with read_committed.</summary>
+    /// <summary>The end of the partition when the broker answered: with read_committed the last stable offset,
+    /// otherwise the high watermark.</summary>
     public long EndOffset { get; private set; }
 
     /// <summary>The first offset of the partition when the broker answered, or -1.</summary>

@@ -25,12 +25,15 @@ public readonly record struct StartPosition
     /// <summary>The offset, when the position is one; null when the broker has to be asked.</summary>
     public long? Offset { get; }
 
+    /// <summary>The time in ms since 1970, when the position is one; otherwise null.</summary>
+    public long? TimestampMs => Offset is null && ListOffsetsTimestamp >= 0 ? ListOffsetsTimestamp : null;
+
     /// <summary>What a ListOffsets request asks for, when no offset is given.</summary>
     internal long ListOffsetsTimestamp { get; }
 
     /// <summary>The same in a topic that was made anew while the old one was read: a time means the same, and everything
     /// else the first record, because offsets begin anew and all records came after reading began.</summary>
-    internal StartPosition InNewTopic() => Offset is null && ListOffsetsTimestamp >= 0 ? this : Earliest;
+    internal StartPosition InNewTopic() => TimestampMs is null ? Earliest : this;
 
     /// <summary>At an offset.</summary>
     public static StartPosition AtOffset(long offset)

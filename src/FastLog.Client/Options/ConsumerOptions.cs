@@ -43,8 +43,9 @@ public sealed partial record ConsumerOptions : ClientOptions
     /// (max.partition.fetch.bytes).</summary>
     public int MaxPartitionFetchBytes { get; init; } = 1024 * 1024;
 
-    /// <summary>Which records are seen (isolation.level).</summary>
-    public IsolationLevel IsolationLevel { get; init; } = IsolationLevel.ReadUncommitted;
+    /// <summary>Which records are seen (isolation.level). By default, records of aborted transactions are skipped, and
+    /// reading waits at the first record of an open transaction until that ends.</summary>
+    public IsolationLevel IsolationLevel { get; init; } = IsolationLevel.ReadCommitted;
 
     /// <summary>Where to go when the wanted offset is not in the log (auto.offset.reset). When a new leader lacks
     /// records that were read (KIP-320), reading goes back to where the logs part, or fails with

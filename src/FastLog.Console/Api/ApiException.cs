@@ -32,7 +32,8 @@ internal sealed class ApiException(int status, string message) : Exception(messa
         ApiException e => (e.Status, new(e.Message)),
         KafkaException e => (StatusOf(e.ErrorCode), new(e.Message, e.ErrorCode.Name())),
         SchemaRegistryException e => (StatusOf(e), new(e.Message)),
-        BadHttpRequestException { InnerException: JsonException json } e => (e.StatusCode, new(json.Message)),
+        BadHttpRequestException { InnerException: JsonException json } e =>
+            (e.StatusCode, new($"{json.Message} /api lists the fields of each request.")),
         BadHttpRequestException e => (e.StatusCode, new(e.Message)),
         FormatException or InvalidDataException or ArgumentException or ProtocolException or SchemaException =>
             (StatusCodes.Status400BadRequest, new(failure.Message)),

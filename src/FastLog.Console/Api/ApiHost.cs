@@ -38,6 +38,7 @@ internal sealed class ApiHost : IAsyncDisposable
                 options.SerializerOptions.NumberHandling = JsonNumberHandling.Strict;
                 options.SerializerOptions.RespectNullableAnnotations = true;
                 options.SerializerOptions.RespectRequiredConstructorParameters = true;
+                StrictChanges.Apply(options.SerializerOptions);
             })
             .AddOpenApi(options => options.AddDocumentTransformer((document, _, _) =>
             {
@@ -48,6 +49,7 @@ internal sealed class ApiHost : IAsyncDisposable
             }));
         _application = builder.Build();
         _application.Use(new ApiGate(node, sessions, logger).ServeAsync);
+        _application.Use(StrictChanges.CheckAsync);
         _application.MapOpenApi("/api").AllowAnonymous();
         if (node.Config.SignOn is { } signOn)
         {

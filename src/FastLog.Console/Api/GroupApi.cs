@@ -1,5 +1,7 @@
 using System.ComponentModel;
+using System.Globalization;
 using FastLog.Client;
+using FastLog.Operations;
 using FastLog.Operations.Groups;
 using FastLog.WebConsole.Browsing;
 using FastLog.WebConsole.Sessions;
@@ -69,15 +71,17 @@ internal sealed record ResetQuery(
     string Id,
     [property: Description("earliest, latest, time, offset or shift.")]
     string To,
-    [property: Description("The time in ms since 1970, the offset, or the number to shift by.")]
-    long At = 0,
+    [property: Description($"The offset, the number to shift by, or the time: ms since 1970, {TimeText.Forms}.")]
+    string? At = null,
     [property: Description("Only this topic; otherwise all that the group has committed for.")]
     string? Topic = null,
     [property: Description("Only this partition of the topic.")]
     int? Partition = null);
 
-/// <summary>The offset that a group is to go on from in a partition.</summary>
-internal sealed record OffsetRequest(string Topic, int Partition, long NewOffset);
+/// <summary>The offset that a group is to go on from in a partition. 'currentOffset' and 'note' have no effect;
+/// they let the partitions of a preview be sent back as they are.</summary>
+internal sealed record OffsetRequest(
+    string Topic, int Partition, long NewOffset, long? CurrentOffset = null, string? Note = null);
 
 /// <summary>Groups. Their ids may hold any character, so they are in the query and not in the path.</summary>
 internal static class GroupApi
@@ -163,7 +167,12 @@ internal static class GroupApi
         // Kafka and older releases report no ages, so their records are read.
         var unread = page.Items.Where(item => item is { Lag: > 0, Committed: >= 0, End: not null, BehindMs: null })
             .ToDictionary(item => item.Partition, item => (item.Committed!.Value, item.End!.Value));
-        var options = session.Options with { MaxPartitionFetchBytes = 16 << 10 };
+        var options = session.Options with
+        {
+            MaxPartitionFetchBytes = 16 << 10,
+            // Lag counts up to the high watermark, which an open transaction would keep this from reaching.
+            IsolationLevel = IsolationLevel.ReadUncommitted,
+        };
         var heads = await Optional.ReadAsync(
             token => RecordRanges.HeadsAsync(options, unread, 1, token), cancellationToken);
         var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
@@ -230,24 +239,30 @@ internal static class GroupApi
     public static Task<GroupReset> PlanResetAsync(
         Session session, [AsParameters] ResetQuery query, CancellationToken cancellationToken)
     {
-        ApiException.Require(query.At >= 0 || query.To == "shift", "An offset or a time cannot be below 0.");
+        ApiException.Require(
+            query.To is "time" or "offset" or "shift" ? query.At is not null : query.At is null,
+            "'at' is needed when 'to' is time, offset or shift, and only then.");
         ApiException.Require(
             query.Partition is null || query.Topic is not null, "'partition' can be given only together with 'topic'.");
         StartPosition? position = query.To switch
         {
             "earliest" => StartPosition.Earliest,
             "latest" => StartPosition.Latest,
-            "time" => StartPosition.AtTimestamp(query.At),
-            "offset" => StartPosition.AtOffset(query.At),
+            "time" => StartPosition.AtTimestamp(TimeText.Parse(query.At!, "'at'", DateTimeOffset.UtcNow, null)),
+            "offset" => StartPosition.AtOffset(NumberOf(NumberStyles.None)),
             "shift" => null,
             _ => throw new FormatException("'to' must be earliest, latest, time, offset or shift."),
         };
         return GroupReset.PlanAsync(
             session.Admin,
             query.Id,
-            new ResetTarget(position, query.At),
+            new ResetTarget(position, position is null ? NumberOf(NumberStyles.AllowLeadingSign) : 0),
             query.Topic is null ? null : [(query.Topic, query.Partition is { } only ? [only] : [])],
             cancellationToken);
+
+        long NumberOf(NumberStyles styles) => long.TryParse(query.At, styles, CultureInfo.InvariantCulture, out var at)
+            ? at
+            : throw new FormatException("'at' must be a whole number, and an offset cannot be below 0.");
     }
 
     /// <summary>Commits offsets, such as the partitions of a preview, for a group that has no members.</summary>

@@ -51,7 +51,8 @@ internal static class RecordApi
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, session.Ended);
         try
         {
-            await new RecordScan(session, query, SendAsync).RunAsync(stop.Token);
+            await new RecordScan(session, query, query.ReadTimes(DateTimeOffset.UtcNow), SendAsync)
+                .RunAsync(stop.Token);
         }
         catch (KafkaException e) when (response.HasStarted)
         {
@@ -78,7 +79,8 @@ internal static class RecordApi
         var last = new ScanStep([]);
         try
         {
-            await new RecordScan(session, all, WriteAsync, isDownload: true).RunAsync(stop.Token);
+            await new RecordScan(session, all, all.ReadTimes(DateTimeOffset.UtcNow), WriteAsync, isDownload: true)
+                .RunAsync(stop.Token);
         }
         catch (KafkaException e) when (response.HasStarted)
         {
@@ -148,12 +150,14 @@ internal static class RecordApi
     public static async Task<ConsumedRecord> FindAsync(
         Session session, string topic, int partition, long offset, CancellationToken cancellationToken)
     {
-        var query = new RecordQuery(topic, "offset", offset, Partition: partition);
+        var query = new RecordQuery(topic, "offset", $"{offset}", Partition: partition);
         query.Check();
+        // The offset may come from a page that shows open and aborted transactions.
+        var options = session.Options with { IsolationLevel = IsolationLevel.ReadUncommitted };
         var (ranges, survey) = await RecordRanges.FindAsync(
-            session.Admin, query, IsolationLevel.ReadUncommitted, goesBack: false, cancellationToken);
+            session.Admin, query, times: default, options.IsolationLevel, goesBack: false, cancellationToken);
         survey.RequireAll();
-        await using var reader = new RangeReader(session.Options, ranges);
+        await using var reader = new RangeReader(options, ranges);
         ConsumedRecord? found = null;
         while (!reader.IsDone)
         {

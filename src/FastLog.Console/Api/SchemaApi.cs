@@ -151,6 +151,8 @@ internal static class SchemaApi
     /// <summary>Deletes a subject, or one 'version' of it, softly: records can still be decoded.</summary>
     public static async Task<NoContent> DeleteAsync(Session session, string name, int? version = null)
     {
+        // The registry would take -1 for whichever version is the latest.
+        ApiException.Require(version is not < 1, "'version' must be 1 or more.");
         var registry = RegistryOf(session);
         await (version is { } one
             ? registry.DeleteVersionAsync(name, one, cancellationToken: session.Ended)

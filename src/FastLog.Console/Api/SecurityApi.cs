@@ -43,8 +43,20 @@ internal static class SecurityApi
     }
 
     /// <summary>Deletes an ACL, and tells what was deleted.</summary>
-    public static Task<IReadOnlyList<AclBinding>> DeleteAclAsync(Session session, [AsParameters] AclBinding acl) =>
-        session.Admin.DeleteAclsAsync(AclFilter.Exactly(acl), session.Ended);
+    public static Task<IReadOnlyList<AclBinding>> DeleteAclAsync(Session session, [AsParameters] AclBinding acl)
+    {
+        // Brokers would take these for a filter, and delete every ACL that it matches.
+        ApiException.Require(
+            acl is
+            {
+                ResourceType: not AclResourceType.Any,
+                PatternType: not (AclPatternType.Any or AclPatternType.Match),
+                Operation: not AclOperation.Any,
+                Permission: not AclPermissionType.Any,
+            },
+            "This deletes one ACL, so give its values as GET /acls lists them, and neither Any nor Match.");
+        return session.Admin.DeleteAclsAsync(AclFilter.Exactly(acl), session.Ended);
+    }
 
     /// <summary>Lists the users of SCRAM.</summary>
     public static async Task<Paged<UserDescription>> UsersAsync(Session session, [AsParameters] PageQuery query) =>

@@ -1,13 +1,15 @@
 using System.Text;
+using FastLog.Operations;
 using FastLog.Records;
 
 namespace FastLog.WebConsole.Browsing;
 
 /// <summary>Picks the records that a query asks for, in the form in which they are shown.</summary>
 /// <param name="query">What is asked for.</param>
+/// <param name="times">The times that it asks for.</param>
 /// <param name="decoder">Null when the node has no schema registry.</param>
 /// <param name="isWhole">Whether long keys, values and headers stay uncut, as in a download.</param>
-internal sealed class RecordPicker(RecordQuery query, RecordDecoder? decoder, bool isWhole)
+internal sealed class RecordPicker(RecordQuery query, TimeRange times, RecordDecoder? decoder, bool isWhole)
 {
     private readonly RecordFilter _filter = new(query);
 
@@ -46,8 +48,7 @@ internal sealed class RecordPicker(RecordQuery query, RecordDecoder? decoder, bo
 
     private ShownRecord? Pick(int partition, in RecordView record)
     {
-        // The range's first offset does not keep out older records that were written late.
-        if (query.Searches() && record.TimestampMs < query.Since)
+        if (!times.Contains(record.TimestampMs))
         {
             return null;
         }

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
+using FastLog.Operations;
 using FastLog.WebConsole.Api;
 
 namespace FastLog.WebConsole.Browsing;
@@ -11,12 +12,16 @@ internal sealed record RecordQuery(
         "newest, oldest, offset, time, or tail for what is written from now on. Unless it is given, a search begins "
         + "at the oldest record, and a page at the newest.")]
     string? From = null,
-    [property: Description("The offset, or the time in ms since 1970, to begin at.")]
-    long At = 0,
-    [property: Description("The time in ms since 1970 before which records are left out.")]
-    long? Since = null,
-    [property: Description("The time in ms since 1970 to end before.")]
-    long? Until = null,
+    [property: Description("The offset or the time to begin at.")]
+    string? At = null,
+    [property: Description($"The time before which records are left out: ms since 1970, {TimeText.Forms}.")]
+    string? Since = null,
+    [property: Description("The time from which on records are left out.")]
+    string? Until = null,
+    [property: Description(
+        "Whether a partition ends at its first record that is too new for 'until'. This is faster, and misses older "
+        + "records that were written after that one.")]
+    bool StopEarly = false,
     int? Partition = null,
     [property: Description("Text that a record must contain, or with 'field' the value that the field must have.")]
     string? Search = null,
@@ -26,7 +31,7 @@ internal sealed record RecordQuery(
     [property: Description("Where to search: any, key, value or header.")]
     string In = "any",
     [property: Description("Whether open and aborted transactions are left out.")]
-    bool Committed = false,
+    bool Committed = true,
     [property: Description("The 'next' value of the previous page.")]
     string? Cursor = null,
     int Limit = 50)
@@ -47,9 +52,23 @@ internal sealed record RecordQuery(
             "'from' must be newest, oldest, offset, time or tail.");
         ApiException.Require(In is "any" or "key" or "value" or "header", "'in' must be any, key, value or header.");
         ApiException.Require(Limit is > 0 and <= LimitMax, $"'limit' must be from 1 to {LimitMax}.");
-        ApiException.Require(
-            At >= 0 && Since is not < 0 && Until is not < 0 && Partition is not < 0,
-            "Offsets, times and partitions cannot be below 0.");
+        ApiException.Require(Partition is not < 0, "'partition' cannot be below 0.");
+        ApiException.Require(At is null || From is "offset" or "time", "'at' needs 'from' to be offset or time.");
+    }
+
+    /// <summary>The offset before which records are left out.</summary>
+    public long ReadOffset() => From != "offset" || At is null ? 0
+        : long.TryParse(At, NumberStyles.None, CultureInfo.InvariantCulture, out var offset) ? offset
+        : throw new FormatException("'at' must be an offset, which cannot be below 0.");
+
+    /// <summary>The times that records must have. The caller's time zone is not known here.</summary>
+    public TimeRange ReadTimes(DateTimeOffset now)
+    {
+        long?[] starts = [From == "time" ? Read(At, "'at'") : null, Read(Since, "'since'")];
+        return new(starts.Max(), Read(Until, "'until'"));
+
+        long? Read(string? text, string name) =>
+            string.IsNullOrEmpty(text) ? null : TimeText.Parse(text, name, now, userZone: null);
     }
 
     /// <summary>Where each partition goes on; one that is not named has no more records.</summary>

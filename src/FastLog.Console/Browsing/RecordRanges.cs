@@ -7,24 +7,28 @@ namespace FastLog.WebConsole.Browsing;
 /// <summary>Finds the offsets that a query means in each partition.</summary>
 internal static class RecordRanges
 {
-    /// <summary>All that the query covers, from its cursor on, in the partitions that answer.</summary>
+    /// <summary>All that the query covers, from its cursor on, in the partitions that answer. Not every record in
+    /// these ranges is within the times.</summary>
     public static async Task<(Ranges Ranges, OffsetSurvey Survey)> FindAsync(
         AdminClient admin,
         RecordQuery query,
+        TimeRange times,
         IsolationLevel isolation,
         bool goesBack,
         CancellationToken cancellationToken)
     {
-        var cursor = query.ReadCursor();
+        var (cursor, offset) = (query.ReadCursor(), query.ReadOffset());
         var partitions = (await PartitionLookup.FindAsync(
                 admin, [(query.Topic, query.Partition is { } only ? [only] : [])], cancellationToken))
             .Select(found => found.Partition)
             .Where(partition => cursor?.ContainsKey(partition.Partition) ?? true);
         var survey = new OffsetSurvey(admin, partitions, isolation);
-        var sinceMs = query.From == "time" ? Math.Max(query.At, query.Since ?? 0) : query.Since;
-        var firsts = await AskAsync(sinceMs is { } since ? StartPosition.AtTimestamp(since) : StartPosition.Earliest);
+        var firsts =
+            await AskAsync(times.SinceMs is { } since ? StartPosition.AtTimestamp(since) : StartPosition.Earliest);
         var ends = await AskAsync(StartPosition.Latest);
-        var untils = query.Until is { } until ? await AskAsync(StartPosition.AtTimestamp(until)) : ends;
+        var untils = query.StopEarly && times.UntilMs is { } until
+            ? await AskAsync(StartPosition.AtTimestamp(until))
+            : ends;
         return (survey.Available.ToDictionary(partition => partition, RangeOf), survey);
 
         (long First, long End) RangeOf(TopicAndPartition partition)
@@ -32,7 +36,7 @@ internal static class RecordRanges
             // A time that no record reaches has the offset -1.
             var end = untils[partition] < 0 ? ends[partition] : untils[partition];
             var first = firsts[partition] < 0 ? end : firsts[partition];
-            first = Math.Min(end, Math.Max(first, query.From == "offset" ? query.At : 0));
+            first = Math.Min(end, Math.Max(first, offset));
             return query.From == "tail" ? (end, long.MaxValue)
                 : cursor is null ? (first, end)
                 : goesBack ? (first, Math.Clamp(cursor[partition.Partition], first, end))

@@ -1,4 +1,5 @@
 using FastLog.Client;
+using FastLog.Operations;
 using FastLog.WebConsole.Sessions;
 
 namespace FastLog.WebConsole.Browsing;
@@ -21,7 +22,8 @@ internal sealed record ScanStep(
     IReadOnlyList<string>? Missing = null);
 
 /// <summary>Answers a query for records step by step: a page, a search, a tail or a download.</summary>
-internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanStep, Task> send, bool isDownload = false)
+internal sealed class RecordScan(
+    Session session, RecordQuery query, TimeRange times, Func<ScanStep, Task> send, bool isDownload = false)
 {
     private const int ProgressPeriodMs = 200;
     private const int TailPeriodMs = 1_000;
@@ -30,9 +32,12 @@ internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanSt
     private const int WindowOffsetsMax = 1 << 20;
     private const int QuickWindowMs = 500;
 
+    private static readonly TimeSpan PagePatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan DownloadPatience = TimeSpan.FromSeconds(5);
+
     private readonly long _startedAtMs = Environment.TickCount64;
     private readonly RecordPicker _picker =
-        new(query, session.Registry is { } registry ? new(registry) : null, isDownload);
+        new(query, times, session.Registry is { } registry ? new(registry) : null, isDownload);
     private readonly ConsumerOptions _options = session.Options with
     {
         IsolationLevel = query.Committed ? IsolationLevel.ReadCommitted : IsolationLevel.ReadUncommitted,
@@ -43,8 +48,10 @@ internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanSt
     // A download has no cursor to go on from, and ends with its limit or when the browser hangs up.
     private bool HasTime => isDownload || Environment.TickCount64 - _startedAtMs < SearchMsMax;
 
+    private bool Filters => query.Searches() || times != default;
+
     public Task RunAsync(CancellationToken cancellationToken) => query.From == "tail" ? TailAsync(cancellationToken)
-        : query.Searches() && query.GoesBack() ? SearchBackAsync(cancellationToken)
+        : Filters && query.GoesBack() ? SearchBackAsync(cancellationToken)
         : PageAsync(cancellationToken);
 
     private async Task PageAsync(CancellationToken cancellationToken)
@@ -55,24 +62,39 @@ internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanSt
         var ranges = searches ? all
             : goesBack ? await RecordRanges.NewestAsync(_options, all, query.Limit, cancellationToken)
             : await RecordRanges.OldestAsync(_options, all, query.Limit, cancellationToken);
-        var total = ranges.Values.Sum(range => range.End - range.First);
-        await using var reader = new RangeReader(_options, ranges);
-        var left = query.Limit;
-        while (left > 0 && !reader.IsDone && (HasTime || !searches))
+        var total = (Filters ? all : ranges).Values.Sum(range => range.End - range.First);
+        var positions = all.ToDictionary(range => range.Key, range => range.Value.First);
+        var (left, scanned) = (query.Limit, 0L);
+        await ReadAsync(ranges, searches);
+        var searchesOn = !searches && Filters && left > 0;
+        if (searchesOn)
         {
-            var found = await _picker.PickAsync(reader, left, cancellationToken);
-            left -= found.Count;
-            if (IsWorthSending(found))
+            // Some of the oldest records were outside the times. Others that are within them may lie anywhere behind.
+            await ReadAsync(
+                all.ToDictionary(range => range.Key, range => (positions[range.Key], range.Value.End)), isSearch: true);
+        }
+
+        await SendAsync(new([], scanned, total, left == 0 || searches || searchesOn ? Next() : null, Missing: missing));
+
+        async Task ReadAsync(Dictionary<TopicAndPartition, (long First, long End)> part, bool isSearch)
+        {
+            await using var reader = new RangeReader(_options, part);
+            var scannedBefore = scanned;
+            positions = reader.Positions;
+            while (left > 0 && !reader.IsDone && (HasTime || !isSearch))
             {
-                await SendAsync(new(found, reader.OffsetsRead, total, searches ? Next() : null, Missing: missing));
+                var found = await _picker.PickAsync(reader, left, cancellationToken);
+                (left, scanned) = (left - found.Count, scannedBefore + reader.OffsetsRead);
+                if (IsWorthSending(found))
+                {
+                    await SendAsync(new(found, scanned, total, isSearch ? Next() : null, Missing: missing));
+                }
             }
         }
 
-        await SendAsync(new([], reader.OffsetsRead, total, left == 0 || searches ? Next() : null, Missing: missing));
-
         string? Next() => RecordQuery.CursorOf(
             from range in all
-            let offset = goesBack ? ranges[range.Key].First : reader.Positions[range.Key]
+            let offset = goesBack ? ranges[range.Key].First : positions[range.Key]
             where goesBack ? offset > range.Value.First : offset < range.Value.End
             select (range.Key.Partition, offset));
     }
@@ -143,14 +165,20 @@ internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanSt
     private async Task<(Dictionary<TopicAndPartition, (long First, long End)> Ranges, string[] Missing)>
         FindRangesAsync(bool goesBack, CancellationToken cancellationToken)
     {
+        // A tail begins where the open transactions do, and waits for them.
+        var isTail = query.From == "tail";
+        var isolation = isTail ? _options.IsolationLevel : IsolationLevel.ReadUncommitted;
         var (ranges, survey) = await RecordRanges.FindAsync(
-            session.Admin, query, _options.IsolationLevel, goesBack, cancellationToken);
+            session.Admin, query, times, isolation, goesBack, cancellationToken);
         if (ranges.Count == 0)
         {
             survey.RequireAll();
         }
 
-        return (ranges, [.. survey.Missing.Select(partition => partition.Message!)]);
+        var open = isTail ? [] : await OpenTransaction.LimitAsync(
+            session.Admin, _options, ranges, isDownload ? DownloadPatience : PagePatience, cancellationToken);
+        var held = open.Where(one => one.HidesRecords).Select(one => one.Message);
+        return (ranges, [.. survey.Missing.Select(partition => partition.Message!), .. held]);
     }
 
     private Task SendAsync(ScanStep step) =>

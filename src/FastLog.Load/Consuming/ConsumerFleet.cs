@@ -199,6 +199,8 @@ internal sealed class ConsumerFleet(LoadTarget target, ConsumeSettings settings,
         Security = target.Security,
         OnResponse = target.Throttles.OnResponse,
         ClientId = "fastlog-load",
+        // A load counts offsets up to the high watermark.
+        IsolationLevel = IsolationLevel.ReadUncommitted,
         FetchMinBytes = settings.FetchMinBytes,
         FetchMaxWaitMs = settings.FetchMaxWaitMs,
         FetchMaxBytes = settings.FetchMaxBytes,

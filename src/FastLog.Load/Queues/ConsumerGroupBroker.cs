@@ -46,6 +46,7 @@ internal sealed class ConsumerGroupBroker(LoadTarget target, QueueSettings setti
             OnResponse = Target.Throttles.OnResponse,
             GroupId = GroupId,
             EnableAutoCommit = false,
+            IsolationLevel = IsolationLevel.ReadUncommitted,
         };
         _partitions = [.. ends.Keys];
         _workers = [.. Enumerable.Range(0, settings.WorkersCount).Select(_ => new Consumer(options))];

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Serialization;
 using FastLog.Client;
 using FastLog.Protocol;
 
@@ -21,6 +22,10 @@ public sealed record GroupReset(
     string GroupId, bool Executed, int MembersCount, IReadOnlyList<ResetPartition> Partitions)
 {
     private const string ShareType = "share";
+
+    /// <summary>The time that was understood, in UTC; null when none was given.</summary>
+    [JsonInclude]
+    internal string? Time { get; private init; }
 
     /// <summary>Whether it must be a share group, which also makes one of a group that does not exist yet.</summary>
     private bool IsShareWanted { get; init; }
@@ -64,7 +69,10 @@ public sealed record GroupReset(
             current.TryGetValue(partition, out var offset) ? offset : null,
             asked[partition],
             (firsts[partition], ends[partition])));
-        return new GroupReset(groupId, false, group?.Members.Count ?? 0, [.. resets]);
+        return new GroupReset(groupId, false, group?.Members.Count ?? 0, [.. resets])
+        {
+            Time = target.Position?.TimestampMs is { } timestampMs ? TimeText.Show(timestampMs) : null,
+        };
     }
 
     /// <summary>The same plan for a share group, which need not exist yet.</summary>

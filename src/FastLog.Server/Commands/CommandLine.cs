@@ -139,14 +139,18 @@ internal static class CommandLine
             : parsed.RootCommandResult.Command.Parse([.. args[..end], .. added, .. args[end..]]);
     }
 
-    private static string? UnknownOption(ParseResult parsed) =>
-        parsed.Tokens.Any(token => token.Type == TokenType.DoubleDash)
-            ? null
-            : parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(argument => argument.Tokens)
-                .Select(token => token.Value).FirstOrDefault(LooksLikeOption);
+    // Only what stands behind -- is a name whatever it looks like.
+    private static string? UnknownOption(ParseResult parsed)
+    {
+        var names = parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(argument => argument.Tokens);
+        return parsed.Tokens.TakeWhile(token => token.Type != TokenType.DoubleDash)
+            .Intersect<Token>(names, ReferenceEqualityComparer.Instance)
+            .Select(token => token.Value).FirstOrDefault(LooksLikeOption);
+    }
 
+    // Word processors turn two hyphens into a dash.
     private static bool LooksLikeOption(string word) =>
-        word is ['-', '-', ..] || (word is ['-', var letter] && char.IsAsciiLetter(letter));
+        word is ['-' or '\u2013' or '\u2014', var second, ..] && (second == '-' || char.IsAsciiLetter(second));
 
     /// <summary>The library's message without its line ends, and without the names of .NET's types.</summary>
     private static string InOneLine(string message) => ShownText.Of(string.Join(

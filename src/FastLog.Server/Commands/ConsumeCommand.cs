@@ -9,6 +9,8 @@ namespace FastLog.Server.Commands;
 /// <summary><c>fastlog consume</c>: prints the records of a topic.</summary>
 internal static class ConsumeCommand
 {
+    private const int SearchPeriodMs = 5_000;
+
     /// <summary>The command.</summary>
     public static Command Create()
     {
@@ -26,9 +28,14 @@ internal static class ConsumeCommand
         };
         var until = new Option<string?>("--until")
         {
-            Description = "Stop each partition before this OFFSET, or before its first record at or after this "
-                + "TIMESTAMP; written as for --from.",
+            Description = "Print only records before this OFFSET or TIMESTAMP; written as for --from. Timestamps may "
+                + "be out of order, so a TIMESTAMP is searched for up to the end of the log.",
             HelpName = "end|OFFSET|TIMESTAMP|-1h",
+        };
+        var stopEarly = new Option<bool>("--stop-early")
+        {
+            Description = "With --until TIMESTAMP: stop each partition at its first record that is too new. This is "
+                + "faster, and misses older records that were written after that one.",
         };
         var regex = new Option<bool>("--regex", "-r")
         {
@@ -61,12 +68,18 @@ internal static class ConsumeCommand
         var committed = new Option<bool>("--read-committed")
         {
             Description = "Skip records of open and aborted transactions (isolation.level=read_committed).",
+            DefaultValueFactory = _ => true,
+        };
+        var uncommitted = new Option<bool>("--read-uncommitted")
+        {
+            Description = "Print records of open and aborted transactions too (isolation.level=read_uncommitted).",
         };
         var server = ClientCommand.BootstrapServer();
         var json = OutputOption.JsonLines("Print each record as a JSON object on a line of its own.");
         var command = new Command("consume", "Print the records of a topic, in order within each partition.")
         {
-            topics, regex, from, until, last, count, format, partitions, follow, committed, server, json,
+            topics, regex, from, until, stopEarly, last, count, format, partitions, follow, committed, uncommitted,
+            server, json,
         };
         RecordDecoder.AddOptionsTo(command);
         var group = new ConsumeGroupOptions();
@@ -90,6 +103,14 @@ internal static class ConsumeCommand
             {
                 result.AddError("--until cannot be combined with --follow or --group");
             }
+            else if (result.GetValue(stopEarly) && result.GetResult(until) is null)
+            {
+                result.AddError("--stop-early requires --until");
+            }
+            else if (result.GetValue(uncommitted) && result.GetResult(committed) is { Implicit: false })
+            {
+                result.AddError("--read-committed cannot be combined with --read-uncommitted");
+            }
             else if (isMember && ConsumeStart.OffsetsBeforeEnd(result.GetValue(from)) is not null)
             {
                 result.AddError("--from -N cannot be combined with --group");
@@ -110,7 +131,9 @@ internal static class ConsumeCommand
             {
                 BootstrapServers = parsed.GetValue(server)!,
                 Security = ClientCommand.Security(parsed),
-                IsolationLevel = parsed.GetValue(committed) ? IsolationLevel.ReadCommitted : IsolationLevel.ReadUncommitted,
+                IsolationLevel = parsed.GetValue(committed) && !parsed.GetValue(uncommitted)
+                    ? IsolationLevel.ReadCommitted
+                    : IsolationLevel.ReadUncommitted,
                 Logger = new Notices(),
             };
             var beforeEnd = ConsumeStart.OffsetsBeforeEnd(parsed.GetValue(from));
@@ -120,9 +143,6 @@ internal static class ConsumeCommand
             using var decoder = RecordDecoder.Of(parsed, cancellationToken);
             var shape = RecordFormat.Parse(parsed.GetValue(format)!);
             using var printer = new RecordPrinter(output, shape, parsed.GetValue(json)) { Decoder = decoder };
-            // On a terminal the records themselves are the progress.
-            using var progress = ProgressLine.Start(
-                rate => $"{printer.Count:N0} records read, {rate:N0}/s", () => printer.Count, isWanted: Console.IsOutputRedirected);
             using var stopping = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, StandardOutput.ReaderGone);
             if (parsed.GetValue(group.Group) is not null)
             {
@@ -133,6 +153,7 @@ internal static class ConsumeCommand
                     CountMax = parsed.GetValue(count) ?? long.MaxValue,
                     TimeoutMs = parsed.GetValue(group.TimeoutMs),
                 };
+                using var counting = CountRecords(printer);
                 await member.RunAsync(printer, stopping.Token).ConfigureAwait(false);
                 return 0;
             }
@@ -144,14 +165,28 @@ internal static class ConsumeCommand
                 From = start,
                 OffsetsBeforeEnd = beforeEnd,
                 Until = parsed.GetValue(until) is { } end ? ConsumeStart.Parse(end, until.Name) : null,
+                StopsEarly = parsed.GetValue(stopEarly),
                 Last = parsed.GetValue(last),
                 CountMax = parsed.GetValue(count) ?? long.MaxValue,
                 Partitions = parsed.GetValue(partitions)!,
                 Follow = parsed.GetValue(follow),
             };
+            using var progress = run.Searches ? CountOffsets(run, printer) : CountRecords(printer);
             await run.RunAsync(printer, stopping.Token).ConfigureAwait(false);
             return 0;
         });
         return command;
     }
+
+    // On a terminal the records themselves are the progress.
+    private static ProgressLine CountRecords(RecordPrinter printer) => ProgressLine.Start(
+        rate => $"{printer.Count:N0} records read, {rate:N0}/s", () => printer.Count, Console.IsOutputRedirected);
+
+    // A search may print nothing for a long time, so it shows its progress wherever the records go.
+    private static ProgressLine CountOffsets(ConsumeRun run, RecordPrinter printer) => ProgressLine.Start(
+        _ => $"{printer.Count:N0} records found; searched {run.OffsetsRead:N0} of {run.OffsetsCount:N0} offsets "
+            + "(see --stop-early)",
+        () => run.OffsetsRead,
+        plainPeriodMs: SearchPeriodMs,
+        sharesTerminal: !Console.IsOutputRedirected);
 }

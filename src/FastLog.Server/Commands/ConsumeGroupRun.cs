@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using FastLog.Client;
+using FastLog.Operations;
 using FastLog.Protocol;
 using FastLog.Server.Commands.Topics;
 using Microsoft.Extensions.Logging;
@@ -44,6 +45,10 @@ internal sealed class ConsumeGroupRun(ConsumerOptions options)
         {
             await WaitUntilJoinedAsync(consumer, cancellationToken).ConfigureAwait(false);
             await PrintAsync(consumer, quiet, printer, cancellationToken).ConfigureAwait(false);
+            if (printer.Count < CountMax && !cancellationToken.IsCancellationRequested)
+            {
+                await TellOfTransactionsAsync(consumer, admin, cancellationToken).ConfigureAwait(false);
+            }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -132,6 +137,27 @@ internal sealed class ConsumeGroupRun(ConsumerOptions options)
             Print(fetched, printer);
             // To read on says that these are processed, so they must be out by then.
             printer.Flush();
+        }
+    }
+
+    /// <summary>A time without records is not the end of a log while an open transaction holds some back.</summary>
+    private async Task TellOfTransactionsAsync(
+        Consumer consumer, AdminClient admin, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var unread = consumer.Assignment.ToDictionary(
+                partition => partition,
+                partition => (consumer.Position(partition) ?? 0, consumer.HighWatermark(partition) ?? 0));
+            foreach (var open in await OpenTransaction
+                .LimitAsync(admin, options, unread, TimeSpan.Zero, cancellationToken).ConfigureAwait(false))
+            {
+                options.Logger.LogWarning("{Reason}; the group's next member will read them", open.Message);
+            }
+        }
+        catch (Exception e) when (e is KafkaException or ArgumentException)
+        {
+            // A partition was revoked or went offline meanwhile. The group's offsets are right all the same.
         }
     }
 

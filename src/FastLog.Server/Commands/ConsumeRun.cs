@@ -10,6 +10,7 @@ namespace FastLog.Server.Commands;
 internal sealed class ConsumeRun(ConsumerOptions options)
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan TransactionPatience = TimeSpan.FromSeconds(5);
 
     /// <summary>The partitions that the pattern has led to so far.</summary>
     private readonly HashSet<TopicAndPartition> _matched = [];
@@ -19,6 +20,12 @@ internal sealed class ConsumeRun(ConsumerOptions options)
 
     /// <summary>Partitions that are left out, since their leaders did not say where they end.</summary>
     private readonly List<PartitionOutcome> _missing = [];
+
+    /// <summary>Transactions that keep other records from being read.</summary>
+    private readonly List<OpenTransaction> _obstacles = [];
+
+    private long _offsetsCount;
+    private long _offsetsRead;
 
     public required string Topic { get; init; }
 
@@ -33,6 +40,9 @@ internal sealed class ConsumeRun(ConsumerOptions options)
     /// <summary>Where to stop, if that is before the end.</summary>
     public StartPosition? Until { get; init; }
 
+    /// <summary>Whether a partition ends at its first record that is too new for <see cref="Until"/>.</summary>
+    public bool StopsEarly { get; init; }
+
     /// <summary>Start at the last so many records of all partitions together, in place of <see cref="From"/>.</summary>
     public long? Last { get; init; }
 
@@ -42,8 +52,19 @@ internal sealed class ConsumeRun(ConsumerOptions options)
 
     public bool Follow { get; init; }
 
+    /// <summary>Whether the log is read to its end for records of an earlier time.</summary>
+    public bool Searches => Until?.TimestampMs is not null && !StopsEarly;
+
+    /// <summary>How many offsets there are to read; may be asked for by any thread.</summary>
+    public long OffsetsCount => Interlocked.Read(ref _offsetsCount);
+
+    /// <summary>How many of them were read; may be asked for by any thread.</summary>
+    public long OffsetsRead => Interlocked.Read(ref _offsetsRead);
+
+    private TimeRange Times => new(From.TimestampMs, Until?.TimestampMs);
+
     /// <summary>Prints until there is nothing more to print, or until cancelled.</summary>
-    /// <exception cref="KafkaException">A partition could not be read; the others were.</exception>
+    /// <exception cref="KafkaException">A partition could not be read to its end; the others were.</exception>
     public async Task RunAsync(RecordPrinter printer, CancellationToken cancellationToken)
     {
         // Who reads up to an end does not mean that of another topic.
@@ -68,13 +89,32 @@ internal sealed class ConsumeRun(ConsumerOptions options)
         }
 
         printer.Flush();
-        if (_missing.Count > 0 && printer.Count < CountMax && !cancellationToken.IsCancellationRequested)
+        if (printer.Count < CountMax && !cancellationToken.IsCancellationRequested)
+        {
+            RequireComplete();
+        }
+    }
+
+    private void RequireComplete()
+    {
+        if (_missing.Count > 0)
         {
             throw new KafkaException(
                 _missing[0].ErrorCode,
                 $"not all partitions were read: skipped {string.Join(", ", _missing.Select(item => item.Partition))}");
         }
+
+        if (_obstacles.Count > 0)
+        {
+            throw new KafkaException(
+                ErrorCode.UnstableOffsetCommit,
+                "not all records were read: open transactions hold back "
+                + $"{string.Join(", ", _obstacles.Select(item => item.Partition))}; try again when they have ended "
+                + "('fastlog transaction list --state Ongoing'), or wait for them with --follow");
+        }
     }
+
+    private void CountRead(long offsetsCount) => Interlocked.Add(ref _offsetsRead, Math.Max(0, offsetsCount));
 
     private bool IsDone(RecordPrinter printer) => printer.Count >= CountMax || (!Follow && _ends.Count == 0);
 
@@ -180,37 +220,37 @@ internal sealed class ConsumeRun(ConsumerOptions options)
         AdminClient admin, List<TopicAndPartition> wanted, CancellationToken cancellationToken)
     {
         var beganAt = StartPosition.AtTimestamp(options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds());
-        var survey = new OffsetSurvey(admin, wanted, options.IsolationLevel);
-        var ends = await survey.AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
-        var firsts = await survey.AskAsync(StartPosition.Earliest, cancellationToken).ConfigureAwait(false);
-        if (Until is { } until)
+        // Who follows waits for open transactions anyway, and so counts back from where they begin.
+        var survey = new OffsetSurvey(admin, wanted, Follow ? options.IsolationLevel : IsolationLevel.ReadUncommitted);
+        var ranges = await RangesAsync(survey, cancellationToken).ConfigureAwait(false);
+        foreach (var open in await OpenTransaction
+            .LimitAsync(admin, options, ranges, TransactionPatience, cancellationToken).ConfigureAwait(false))
         {
-            foreach (var (partition, found) in await survey.AskAsync(until, cancellationToken).ConfigureAwait(false))
+            options.Logger.LogWarning("{Reason}", open.Message);
+            if (open.HidesRecords)
             {
-                // No record that late leaves the end where it is.
-                ends[partition] = Math.Min(ends[partition], until.Offset ?? (found < 0 ? long.MaxValue : found));
+                _obstacles.Add(open);
             }
         }
 
-        var asked = Last is { } last
-            ? await LastRecords.FindAsync(
-                options,
-                survey.Available.ToDictionary(partition => partition, partition => (firsts[partition], ends[partition])),
-                last,
-                cancellationToken).ConfigureAwait(false)
-            : await survey.AskAsync(From, cancellationToken).ConfigureAwait(false);
+        Interlocked.Exchange(ref _offsetsCount, ranges.Values.Sum(range => Math.Max(0, range.End - range.First)));
+        var lasts = Last is { } last
+            ? await LastRecords.FindWithinAsync(options, ranges, last, Times, CountRead, cancellationToken)
+                .ConfigureAwait(false)
+            : null;
+        // The search for the last records is over, and the progress starts anew with what is printed.
+        Interlocked.Exchange(ref _offsetsRead, 0);
+        Interlocked.Exchange(ref _offsetsCount, 0);
         Dictionary<TopicAndPartition, StartPosition> starts = [];
-        foreach (var partition in survey.Available)
+        foreach (var (partition, (first, end)) in ranges)
         {
-            var end = ends[partition];
-            // No record that late means the end; an offset before the first record means the first.
-            var start = OffsetsBeforeEnd is { } count
-                ? Math.Max(firsts[partition], end - count)
-                : From.Offset ?? (asked[partition] < 0 ? end : asked[partition]);
-            if (Follow || Math.Max(start, firsts[partition]) < end)
+            var start = OffsetsBeforeEnd is { } count ? Math.Max(first, end - count) : lasts?[partition] ?? first;
+            if (Follow || start < end)
             {
                 _ends[partition] = end;
-                starts[partition] = StartPosition.AtOffset(start);
+                // The consumer says so if an offset that was asked for is no longer in the log.
+                starts[partition] = StartPosition.AtOffset(From.Offset ?? start);
+                Interlocked.Add(ref _offsetsCount, end - start);
             }
         }
 
@@ -228,6 +268,32 @@ internal sealed class ConsumeRun(ConsumerOptions options)
         }
 
         return starts;
+    }
+
+    /// <summary>The offsets between <see cref="From"/> and <see cref="Until"/> in each partition.</summary>
+    private async Task<Dictionary<TopicAndPartition, (long First, long End)>> RangesAsync(
+        OffsetSurvey survey, CancellationToken cancellationToken)
+    {
+        var ends = await survey.AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
+        var firsts = await survey.AskAsync(StartPosition.Earliest, cancellationToken).ConfigureAwait(false);
+        if (Until is { } until && !Searches)
+        {
+            foreach (var (partition, found) in await survey.AskAsync(until, cancellationToken).ConfigureAwait(false))
+            {
+                // No record that late leaves the end where it is.
+                ends[partition] = Math.Min(ends[partition], until.Offset ?? (found < 0 ? long.MaxValue : found));
+            }
+        }
+
+        var asked = OffsetsBeforeEnd is null
+            ? await survey.AskAsync(From, cancellationToken).ConfigureAwait(false)
+            : firsts;
+        return survey.Available.ToDictionary(partition => partition, partition =>
+        {
+            // No record that late means the end; an offset before the first record means the first.
+            var start = From.Offset ?? (asked[partition] < 0 ? ends[partition] : asked[partition]);
+            return (Math.Max(start, firsts[partition]), ends[partition]);
+        });
     }
 
     /// <summary>An error comes before the records that were fetched by then.</summary>
@@ -253,6 +319,7 @@ internal sealed class ConsumeRun(ConsumerOptions options)
     {
         var partition = new TopicAndPartition(fetched.Topic, fetched.Partition);
         var end = Follow ? long.MaxValue : _ends.GetValueOrDefault(partition, 0);
+        var (times, printedBefore) = (Times, printer.Count);
         foreach (var record in fetched)
         {
             if (record.Offset >= end || printer.Count >= CountMax)
@@ -260,9 +327,19 @@ internal sealed class ConsumeRun(ConsumerOptions options)
                 break;
             }
 
-            printer.Print(fetched.Topic, fetched.Partition, record);
+            if (times.Contains(record.TimestampMs))
+            {
+                printer.Print(fetched.Topic, fetched.Partition, record);
+            }
         }
 
+        // What was found must not wait in the buffer while the rest of a long log is searched.
+        if (printer.Count == printedBefore)
+        {
+            printer.Flush();
+        }
+
+        CountRead(Math.Min(end, fetched.NextOffset) - fetched.WantedOffset);
         if (fetched.NextOffset >= end)
         {
             _ends.Remove(partition);

@@ -31,10 +31,15 @@ internal sealed class ProgressLine : IDisposable
     /// <param name="count">How many there are by now.</param>
     /// <param name="isWanted">False to show nothing, terminal or not.</param>
     /// <param name="plainPeriodMs">How often a line is written where there is no terminal; 0 for never.</param>
+    /// <param name="sharesTerminal">Whether other output goes to the terminal, so no line can be rewritten.</param>
     public static ProgressLine Start(
-        Func<double, string> text, Func<long> count, bool isWanted = true, int plainPeriodMs = 0)
+        Func<double, string> text,
+        Func<long> count,
+        bool isWanted = true,
+        int plainPeriodMs = 0,
+        bool sharesTerminal = false)
     {
-        var isPlain = Console.IsErrorRedirected;
+        var isPlain = sharesTerminal || Console.IsErrorRedirected;
         return new(text, count, isPlain, !isWanted ? 0 : isPlain ? plainPeriodMs : PeriodMs);
     }
 

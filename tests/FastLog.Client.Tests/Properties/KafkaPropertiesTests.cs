@@ -10,7 +10,7 @@ public sealed class KafkaPropertiesTests
     public void One_set_of_properties_serves_a_producer_and_a_consumer()
     {
         var properties = Of(
-            "acks=1 linger.ms=20 compression.type=ZSTD group.id=g isolation.level=read_committed send.buffer.bytes=1 "
+            "acks=1 linger.ms=20 compression.type=ZSTD group.id=g isolation.level=read_uncommitted send.buffer.bytes=1 "
             + "partition.assignment.strategy=roundrobin,org.apache.kafka.clients.consumer.RangeAssignor");
 
         var producer = KafkaProperties.ToProducerOptions(properties);
@@ -19,7 +19,7 @@ public sealed class KafkaPropertiesTests
         Assert.Equal(
             ("a:1", Acks.Leader, 20, CompressionType.Zstd),
             (producer.BootstrapServers, producer.Acks, producer.LingerMs, producer.CompressionType));
-        Assert.Equal(("g", IsolationLevel.ReadCommitted), (consumer.GroupId, consumer.IsolationLevel));
+        Assert.Equal(("g", IsolationLevel.ReadUncommitted), (consumer.GroupId, consumer.IsolationLevel));
         Assert.Equal([AssignmentStrategy.RoundRobin, AssignmentStrategy.Range], consumer.AssignmentStrategies);
     }
 

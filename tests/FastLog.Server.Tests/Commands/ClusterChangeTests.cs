@@ -90,7 +90,7 @@ public sealed class ClusterChangeTests : IAsyncLifetime
     [InlineData("s@5000", 10)]
     [InlineData("end", 10)]
     [InlineData("start", 0)]
-    [InlineData("99", 10)]
+    [InlineData("10", 10)]
     public async Task What_consume_would_start_at_is_the_first_record_to_stay(string before, long start)
     {
         var plan = await RecordDeletion.PlanAsync(

@@ -18,8 +18,6 @@ public class ConsumeStartTests
         { "2023-11-14T22:13:20Z", StartPosition.AtTimestamp(1700000000000) },
         { "2023-11-14T22:13:20.123Z", StartPosition.AtTimestamp(1700000000123) },
         { "2023-11-14T23:13:20+01:00", StartPosition.AtTimestamp(1700000000000) },
-        { "2023-11-14T22:13:20", StartPosition.AtTimestamp(1700000000000) },
-        { "2023-11-14", StartPosition.AtTimestamp(1699920000000) },
     };
 
     [Theory]

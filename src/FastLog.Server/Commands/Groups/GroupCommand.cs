@@ -138,26 +138,37 @@ internal static class GroupCommand
             async Task DeleteOffsetsAsync(string groupId)
             {
                 var committed = await admin.ListGroupOffsetsAsync([groupId], cancellationToken).ConfigureAwait(false);
-                var partitions = committed[groupId].Keys.Where(IsWanted).ToList();
-                if (partitions.Count > 0)
-                {
-                    await admin.DeleteGroupOffsetsAsync(groupId, partitions, cancellationToken).ConfigureAwait(false);
-                }
-                else
+                var known = committed[groupId].Keys.ToLookup(one => one.Topic, one => one.Partition);
+                if (known.Count == 0)
                 {
                     await RefuseShareGroupAsync(admin, groupId, cancellationToken).ConfigureAwait(false);
                 }
 
+                var partitions = wanted.SelectMany(topic => Find(groupId, topic, known)).Distinct().ToList();
+                await admin.DeleteGroupOffsetsAsync(groupId, partitions, cancellationToken).ConfigureAwait(false);
                 Console.WriteLine($"deleted the offsets of {Plural.Partitions(partitions.Count)} of group {groupId}");
             }
-
-            bool IsWanted(TopicAndPartition partition) => wanted.Exists(topic => topic.Topic == partition.Topic
-                && (topic.Partitions.Count == 0 || topic.Partitions.Contains(partition.Partition)));
         });
         return command;
     }
 
-    // A share group has no committed offsets, so to delete none of them would look like a success.
+    // A mistyped topic or partition must not pass for one whose offsets were deleted.
+    private static IEnumerable<TopicAndPartition> Find(
+        string groupId, (string Topic, IReadOnlyList<int> Partitions) wanted, ILookup<string, int> committed)
+    {
+        var (topic, numbers) = wanted;
+        var lacking = committed.Contains(topic)
+            ? numbers.Except(committed[topic]).Select(number => $"{topic}-{number}").FirstOrDefault()
+            : $"topic {topic}";
+        return lacking is null
+            ? (numbers.Count > 0 ? numbers : committed[topic]).Select(number => new TopicAndPartition(topic, number))
+            : throw new KafkaException(
+                ErrorCode.ResourceNotFound,
+                $"group {groupId} has no offset for {lacking}, so nothing was deleted: "
+                + $"'fastlog group describe {groupId}' shows its offsets");
+    }
+
+    // A share group has no committed offsets, and another command deletes what it has instead.
     private static async Task RefuseShareGroupAsync(
         AdminClient admin, string groupId, CancellationToken cancellationToken)
     {

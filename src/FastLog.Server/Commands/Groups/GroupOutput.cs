@@ -107,6 +107,11 @@ internal static class GroupOutput
             }
 
             table.WriteTo(to);
+            if (plan.Time is { } time)
+            {
+                to.WriteLine($"each new offset is that of the first record at or after {time}");
+            }
+
             to.WriteLine(plan.Executed
                 ? $"reset {Plural.Partitions(plan.Partitions.Count)} of group {ShownText.Of(plan.GroupId)}"
                 : plan.MembersCount == 0 ? Preview.Ending

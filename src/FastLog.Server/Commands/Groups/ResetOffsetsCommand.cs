@@ -1,6 +1,6 @@
 using System.CommandLine;
-using System.Globalization;
 using FastLog.Client;
+using FastLog.Operations;
 using FastLog.Operations.Groups;
 
 namespace FastLog.Server.Commands;
@@ -21,7 +21,7 @@ internal static class ResetOffsetsCommand
         var timestamp = new Option<string?>("--to-timestamp")
         {
             Description =
-                "Reset to the first record at or after a time: ISO 8601 (UTC when no zone is given), or ms since 1970.",
+                $"Reset to the first record at or after a time: {TimeText.Forms}. A bare number is milliseconds too.",
             HelpName = "TIME",
         };
         var shift = new Option<long?>("--shift-by")
@@ -91,12 +91,8 @@ internal static class ResetOffsetsCommand
         return command;
     }
 
-    /// <summary>A position in time: ISO 8601, UTC when no zone is given, or milliseconds since 1970.</summary>
-    /// <exception cref="FormatException">It is neither.</exception>
+    /// <summary>The position that <c>--to-timestamp</c> means.</summary>
+    /// <exception cref="FormatException">It is no time.</exception>
     public static StartPosition Timestamp(string text) =>
-        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var timestampMs)
-            ? StartPosition.AtTimestamp(timestampMs)
-            : ConsumeStart.Parse(text) is { Offset: null } position && position != StartPosition.Earliest && position != StartPosition.Latest
-                ? position
-                : throw new FormatException($"--to-timestamp {text}: not an ISO 8601 time or milliseconds since 1970");
+        StartPosition.AtTimestamp(TimeText.Parse(text, "--to-timestamp", DateTimeOffset.UtcNow, TimeZoneInfo.Local));
 }

@@ -50,8 +50,13 @@ internal sealed record RestoreJob(
         // Where retention has taken them all, a consumer would wait for the next record.
         offset = Math.Max(
             offset, await OffsetAsync(partition, StartPosition.Earliest, cancellationToken).ConfigureAwait(false));
-        await using var consumer =
-            new Consumer(new() { BootstrapServers = Client.BootstrapServers, Security = Client.Security });
+        await using var consumer = new Consumer(new()
+        {
+            BootstrapServers = Client.BootstrapServers,
+            Security = Client.Security,
+            // The end is the high watermark, and whatever a client wrote here counts.
+            IsolationLevel = IsolationLevel.ReadUncommitted,
+        });
         consumer.Assign(partition, StartPosition.AtOffset(offset));
         while (offset < endOffset)
         {

@@ -59,6 +59,10 @@ internal sealed class TopicsScript
             {
                 result.AddError("--partitions is missing");
             }
+            else if (Has(_delete) && (Names("--partitions") || Has(_overrides) || _troubles.AreGiven(result)))
+            {
+                result.AddError("--delete deletes whole topics by name, and takes neither --partitions nor a filter");
+            }
 
             bool Has(Option option) => result.GetResult(option) is { Implicit: false };
 
@@ -70,6 +74,20 @@ internal sealed class TopicsScript
     public static void AddTo(Command command) => command.SetScript(new TopicsScript(command).RunAsync);
 
     private static Option<bool> Flag(string name, string description) => new(name) { Description = description };
+
+    // As a regular expression, the name orders.eu also matches orders-eu, which its writer hardly means.
+    private static void RefuseLookalikes(string given, List<TopicMetadata> topics)
+    {
+        var names = given.Trim('"', '\'').Split(',', StringSplitOptions.TrimEntries);
+        var isPlain = names.All(name => name.All(one => char.IsAsciiLetterOrDigit(one) || "._- ".Contains(one)));
+        if (isPlain && topics.Find(topic => !names.Contains(topic.Name)) is { } other)
+        {
+            throw new KafkaException(
+                ErrorCode.InvalidRequest,
+                $"'{given}' is a regular expression that also matches topic {other.Name}, so nothing was changed: "
+                + "write [.] for a dot, or (.) for any character");
+        }
+    }
 
     private static void Write(string topic, PartitionState state, LeaderCandidates? candidates)
     {
@@ -147,6 +165,7 @@ internal sealed class TopicsScript
         }
         else
         {
+            RefuseLookalikes(given!, topics);
             topics.ForEach(topic =>
                 InternalTopics.Protect(topic.Name, isForced: false, "--force to the same command of fastlog topic"));
             var count = _wanted.In(parsed).PartitionsCount;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using FastLog.Client;
 using FastLog.Operations;
+using FastLog.Protocol;
 using FastLog.Server.Commands.Output;
 
 namespace FastLog.Server.Commands;
@@ -18,8 +19,8 @@ internal static class DeleteRecordsCommand
         };
         var before = new Option<string>("--before")
         {
-            Description =
-                "The first record to keep: an OFFSET, a TIMESTAMP as for consume --from, or end to keep none.",
+            Description = "The first record to keep: an OFFSET, or the first at or after a TIMESTAMP; end keeps none. "
+                + $"A bare number is an offset. A TIMESTAMP is {TimeText.Forms}.",
             HelpName = "WHERE",
             Required = true,
         };
@@ -27,16 +28,16 @@ internal static class DeleteRecordsCommand
         var (server, json) = (ClientCommand.BootstrapServer(), ClientCommand.Json());
         var command = new Command("delete-records", "Delete the oldest records of a topic, up to an offset or a time.")
         {
-            topic, before, execute, server, json,
+            topic, before, execute, ForceOption.Create(), server, json,
         };
         command.SetRun(async (parsed, cancellationToken) =>
         {
-            var position = Position(parsed.GetRequiredValue(before));
+            var position = ConsumeStart.Parse(parsed.GetRequiredValue(before), before.Name);
             await using var admin = ClientCommand.Connect(parsed);
             var chosen = TopicPartitions.Parse(parsed.GetRequiredValue(topic));
+            ForceOption.Protect(parsed, chosen.Topic);
             await TopicMirrors.ProtectAsync(admin, chosen.Topic, cancellationToken).ConfigureAwait(false);
-            var deletion = await RecordDeletion.PlanAsync(admin, chosen, position, cancellationToken)
-                .ConfigureAwait(false);
+            var deletion = await PlanAsync(admin, chosen, position, cancellationToken).ConfigureAwait(false);
             if (parsed.GetValue(execute))
             {
                 deletion = await deletion.ExecuteAsync(admin, cancellationToken).ConfigureAwait(false);
@@ -61,25 +62,44 @@ internal static class DeleteRecordsCommand
             {
                 table.Row(
                     item.Topic, item.Partition, item.StartOffset, item.EndOffset, item.NewStartOffset,
-                    item.NewStartOffset - item.StartOffset, item.Error);
+                    item.NewStartOffset - item.StartOffset, item.Error ?? (item.AllRecords ? "all records" : null));
             }
 
             table.WriteTo(to);
+            if (shown.Time is { } time)
+            {
+                to.WriteLine($"each partition keeps its records from the first one at or after {time}");
+            }
+
+            if (shown.Partitions.Count(item => item.AllRecords) is > 0 and var emptied)
+            {
+                to.WriteLine(
+                    $"ALL records of {Plural.Partitions(emptied)} {(shown.Executed ? "were" : "would be")} deleted");
+            }
+
             to.WriteLine(shown.Executed
                 ? $"deleted {shown.Partitions.Sum(item => item.NewStartOffset - item.StartOffset)} offsets"
                 : Preview.Ending);
         },
         writer);
 
-    private static StartPosition Position(string text)
+    private static async Task<RecordDeletion> PlanAsync(
+        AdminClient admin,
+        (string, IReadOnlyList<int>) topic,
+        StartPosition before,
+        CancellationToken cancellationToken)
     {
         try
         {
-            return ConsumeStart.Parse(text);
+            return await RecordDeletion.PlanAsync(admin, topic, before, cancellationToken).ConfigureAwait(false);
         }
-        catch (FormatException)
+        catch (KafkaException e) when (e.ErrorCode == ErrorCode.OffsetOutOfRange)
         {
-            throw new FormatException($"--before {text}: not end, an offset, an ISO 8601 time or s@MILLISECONDS");
+            throw new KafkaException(
+                e.ErrorCode,
+                $"{e.Message}, and nothing was deleted: for a time write --before s@MILLISECONDS, and to delete all "
+                + "records write --before end",
+                e);
         }
     }
 }

@@ -11,8 +11,8 @@ internal static class ForceOption
     /// <summary>The option.</summary>
     public static Option<bool> Create() => new(Name)
     {
-        Description =
-            "Allow deleting an internal topic or adding partitions to it. This loses the coordinators' state in it.",
+        Description = "Allow deleting an internal topic or its records, or adding partitions to it. This loses the "
+            + "coordinators' state in it.",
     };
 
     /// <summary>Refuses an internal topic, unless the command line has the option.</summary>

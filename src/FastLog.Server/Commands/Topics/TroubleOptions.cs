@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 
 namespace FastLog.Server.Commands;
 
@@ -36,6 +37,10 @@ internal sealed class TroubleOptions
             command.Add(option);
         }
     }
+
+    /// <summary>Whether a command line has any of the options.</summary>
+    public bool AreGiven(CommandResult result) =>
+        _options.Exists(item => result.GetResult(item.Option) is { Implicit: false });
 
     /// <summary>What was asked for; a partition with any of it is shown.</summary>
     public IReadOnlyList<PartitionTrouble> In(ParseResult parsed) =>

@@ -38,10 +38,10 @@ check_one_broker() {
 # A producer whose input has no end keeps its transaction open, at the offset that the page names.
 check_transactions() {
   fastlog produce orders --transactional-id import < <(echo open && sleep 60) >/dev/null 2>&1 &
-  eventually bash -c 'fastlog consume orders | grep open'
+  eventually bash -c 'fastlog consume orders --read-uncommitted | grep open'
   echo later | quietly fastlog produce orders
   try Transactions
-  expect "readers get past the aborted transaction" "*1200?later" fastlog consume orders --read-committed
+  expect "readers get past the aborted transaction" "*1200?later" fastlog consume orders
   kill -KILL $!
   wait $! 2>/dev/null || true
 }

@@ -61,7 +61,7 @@ export function Field({ label, initial, hint, options, rows, type, onValue, ...r
   );
 }
 
-type CheckProps = { name: string; label: string; initial?: boolean; disabled?: boolean };
+type CheckProps = { name: string; label: string; value?: string; initial?: boolean; disabled?: boolean };
 
 export const Check = ({ label, initial, ...rest }: CheckProps) => (
   <label class="check">

@@ -8,6 +8,8 @@ import { go, here, type Query, route } from "../route";
 import { rescan, type ShownRecord, useScan } from "../scan";
 import { Excerpt, RecordDialog } from "./record";
 
+const pageSize = 50;
+
 function download(name: string, records: ShownRecord[]) {
   const href = URL.createObjectURL(new Blob([JSON.stringify(records, null, 2)], { type: "application/json" }));
   Object.assign(document.createElement("a"), { href, download: name }).click();
@@ -60,6 +62,7 @@ export function Records({ topic, path, isCopy }: { topic: string; path: string; 
   const { id: _id, tab: _tab, ...given } = route().query;
   const query: typeof given = { from: "newest", ...given };
   const searches = query.search || query.field;
+  const filters = searches || query.since || query.until || query.from === "time";
   const url = apiUrl(path, query);
   const isTail = query.from === "tail";
   const goesBack = query.from === "newest";
@@ -79,7 +82,7 @@ export function Records({ topic, path, isCopy }: { topic: string; path: string; 
             {isTail && scan.state === "reading" && <Badge tone="good">Live</Badge>}
             <span>
               {plural(rows.length, "record")}
-              {searches && scan.total != null && ` found in ${count(scan.scanned)} of ${count(scan.total)} offsets`}
+              {filters && scan.total != null && ` found in ${count(scan.scanned)} of ${count(scan.total)} offsets`}
             </span>
             {running && !isTail && (
               <progress aria-label="Read so far" value={scan.scanned ?? 0} max={scan.total || 1} />
@@ -91,13 +94,13 @@ export function Records({ topic, path, isCopy }: { topic: string; path: string; 
             {rows.length > 0 && <Download topic={topic} path={path} query={query} rows={rows} />}
             {!running && scan.next && (
               <a class="button" href={here({ cursor: scan.next })}>
-                {searches ? "Continue search" : goesBack ? "Older" : "Newer"}
+                {searches || (filters && rows.length < pageSize) ? "Continue search" : goesBack ? "Older" : "Newer"}
               </a>
             )}
           </div>
         </header>
         <Problem error={scan.failure} retry={rescan} />
-        <Missing title="Records of some partitions are not shown." reasons={scan.missing ?? []} />
+        <Missing title="Some records are not shown." reasons={scan.missing ?? []} />
         <Table
           label="Records"
           rows={rows}
@@ -186,9 +189,10 @@ function FilterFields() {
           <>
             <Field label="From" name="since" type="datetime-local" step={1} initial={local(since)} />
             <Field label="Until" name="until" type="datetime-local" step={1} initial={local(query.until)} />
+            <Check label="Stop at the first newer record" name="stopEarly" initial={query.stopEarly === "true"} />
           </>
         )}
-        <Check label="Committed only" name="committed" initial={!!query.committed} />
+        <Check label="Show uncommitted" name="committed" value="false" initial={query.committed === "false"} />
       </div>
       <div class="filters">
         <Field

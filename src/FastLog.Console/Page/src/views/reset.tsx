@@ -13,6 +13,7 @@ type Offset = {
   newOffset: number;
   note: string | null;
 };
+type Plan = { membersCount: number; time: string | null; partitions: Offset[] };
 
 const shiftOf = (row: Offset) => row.newOffset - (row.currentOffset ?? row.newOffset);
 const again = (row: Offset) => Math.max(0, -shiftOf(row));
@@ -69,7 +70,7 @@ export function Reset({ id, topics }: { id: string; topics: string[] }) {
 }
 
 function Preview({ id }: { id: string }) {
-  const answer = useApi<{ membersCount: number; partitions: Offset[] }>("group/reset", route().query, 0);
+  const answer = useApi<Plan>("group/reset", route().query, 0);
   async function run() {
     await send("POST", "group/reset", answer.data!.partitions, { id });
     go("groups", { id });
@@ -77,7 +78,7 @@ function Preview({ id }: { id: string }) {
   }
   return (
     <Loaded answer={answer}>
-      {({ membersCount, partitions }) => {
+      {({ membersCount, time: utc, partitions }) => {
         const summary = `${plural(sum(partitions, again), "record")} will be read again, ${count(sum(partitions, skipped))} skipped`;
         return (
           <>
@@ -86,6 +87,7 @@ function Preview({ id }: { id: string }) {
                 The group has {plural(membersCount, "member")}. Stop its consumers, then reload this page.
               </p>
             )}
+            {utc && <p class="muted">Each new offset is that of the first record at or after {utc}.</p>}
             <Card
               title={summary}
               tools={
