@@ -73,6 +73,22 @@ public sealed class DestructiveCommandTests(CommandBroker broker) : IClassFixtur
     }
 
     [Fact]
+    public async Task A_transaction_that_its_producer_can_still_commit_is_not_aborted_in_one_partition()
+    {
+        var topic = await CreateAsync(0);
+        await using var producer = new Producer(new() { BootstrapServers = broker.Servers, TransactionalId = topic });
+        await producer.BeginTransactionAsync();
+        await producer.ProduceAsync(topic, new ProducerRecord { Value = "paid"u8.ToArray() });
+
+        var run = await broker.Shell.RunAsync($"fastlog transaction abort --topic {topic} -p 0 --start-offset 0");
+        await producer.CommitTransactionAsync();
+
+        Assert.Contains("is not hanging", run.Errors, StringComparison.Ordinal);
+        Assert.Equal(1, run.ExitCode);
+        Assert.Equal("paid\n", await broker.Shell.SucceedAsync($"fastlog consume {topic} --follow -n 1"));
+    }
+
+    [Fact]
     public async Task Kafkas_script_deletes_no_topic_that_was_not_named()
     {
         await broker.Admin.CreateTopicAsync(new NewTopic("orders.eu", 2, 1));

@@ -52,6 +52,22 @@ internal sealed class HangingTransactions(AdminClient admin, TimeProvider time)
         ];
     }
 
+    /// <summary>Refuses a transaction that its coordinator will end. If one partition aborted it, its producer could
+    /// still commit, and would never learn that the records of that partition are lost.</summary>
+    /// <exception cref="KafkaException">InvalidTxnState, ...</exception>
+    public async Task RequireHangingAsync(ProducerDescription producer, CancellationToken cancellationToken)
+    {
+        var known = await KnownAsync([producer], cancellationToken).ConfigureAwait(false);
+        if (known.Contains((producer.ProducerId, producer.Partition)))
+        {
+            throw new KafkaException(
+                ErrorCode.InvalidTxnState,
+                $"{producer.Partition}: this transaction is not hanging, and its producer may still commit it, so "
+                + "nothing was aborted: wait for its timeout, or restart the producer that "
+                + $"'fastlog transaction list --producer-id {producer.ProducerId}' names");
+        }
+    }
+
     /// <summary>A coordinator does not know a transaction either that it has ended since the first look.</summary>
     private async Task<IEnumerable<ProducerDescription>> StillOpenAsync(
         List<ProducerDescription> suspects, int? brokerId, CancellationToken cancellationToken)

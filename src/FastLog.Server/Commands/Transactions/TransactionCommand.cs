@@ -159,7 +159,7 @@ internal static class TransactionCommand
         var server = ClientCommand.BootstrapServer();
         var command = new Command(
             "abort",
-            "Abort a hanging transaction in one partition. Other transactions need no abort: their producer or their "
+            "Abort a hanging transaction in one partition. Other transactions are refused: their producer or their "
             + "timeout ends them.")
         {
             topic, partition, offset, server,
@@ -174,6 +174,8 @@ internal static class TransactionCommand
             var hanging = producers.FirstOrDefault(producer => producer.TransactionStartOffset == start)
                 ?? throw new KafkaException(
                     ErrorCode.InvalidTxnState, $"{name}: no open transaction begins at offset {start}");
+            await new HangingTransactions(admin, TimeProvider.System).RequireHangingAsync(hanging, cancellationToken)
+                .ConfigureAwait(false);
             await admin.AbortTransactionAsync(hanging, cancellationToken).ConfigureAwait(false);
             Console.WriteLine($"aborted the transaction of producer {hanging.ProducerId} at offset {start} of {name}");
         });

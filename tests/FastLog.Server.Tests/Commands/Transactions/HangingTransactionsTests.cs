@@ -56,7 +56,9 @@ public sealed class HangingTransactionsTests : IAsyncLifetime
         Assert.Empty(await search.FindAsync(["t"], null, TimeSpan.FromMinutes(15), CancellationToken.None));
 
         var writers = await _admin.DescribeProducersAsync([new TopicAndPartition("t", 1)]);
-        await _admin.AbortTransactionAsync(writers.Single(writer => writer.ProducerId == HangingProducerId));
+        var hanging = writers.Single(writer => writer.ProducerId == HangingProducerId);
+        await search.RequireHangingAsync(hanging, CancellationToken.None);
+        await _admin.AbortTransactionAsync(hanging);
         await producer.CommitTransactionAsync();
 
         Assert.Empty(await search.FindAsync(["t"], null, -TimeSpan.FromMinutes(1), CancellationToken.None));

@@ -40,8 +40,11 @@ check_transactions() {
   fastlog produce orders --transactional-id import < <(echo open && sleep 60) >/dev/null 2>&1 &
   eventually bash -c 'fastlog consume orders --read-uncommitted | grep open'
   echo later | quietly fastlog produce orders
-  try Transactions
-  expect "readers get past the aborted transaction" "*1200?later" fastlog consume orders
+  try Transactions 'list|describe|find-hanging'
+  expect "only a hanging transaction is aborted" "*is not hanging*" bash -c "$(pick Transactions abort)"
+  # A new producer with the same id aborts what the old one has left open.
+  echo again | quietly fastlog produce orders --transactional-id import
+  expect "readers get past the aborted transaction" "*1200?later?again" fastlog consume orders
   kill -KILL $!
   wait $! 2>/dev/null || true
 }
