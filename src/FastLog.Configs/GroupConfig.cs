@@ -11,6 +11,9 @@ public static class GroupConfig
     /// <summary>The key that names a share group's dead letter topic.</summary>
     public const string DeadLetterTopicKey = "fastlog.share.dead.letter.topic";
 
+    private const string BackoffKey = "fastlog.share.retry.backoff.ms";
+    private const string BackoffMaxKey = "fastlog.share.retry.backoff.max.ms";
+
     private const string StandbysKey = "streams.num.standby.replicas";
     private const string StandbysBounds = "group.streams.{0}.standby.replicas";
     private const string StreamsSessionKey = "streams.session.timeout.ms";
@@ -70,11 +73,12 @@ public static class GroupConfig
             Value(broker, overrides, "share.isolation.level") is "read_committed",
             (string)Value(broker, overrides, queue is null ? DeadLetterTopicKey : DeadLetterQueue.TopicKey),
             (int)Number(broker, overrides, "fastlog.share.delivery.delay.ms"),
-            (int)Number(broker, overrides, "fastlog.share.retry.backoff.ms"),
-            (int)Number(broker, overrides, "fastlog.share.retry.backoff.max.ms"))
+            (int)Number(broker, overrides, BackoffKey),
+            (int)Number(broker, overrides, BackoffMaxKey))
         {
             MayRenew = (bool)Value(broker, overrides, "share.renew.acknowledge.enable"),
             DeadLetterQueue = queue,
+            Patient = PatientRetriesOf(broker, overrides),
         };
     }
 
@@ -121,6 +125,25 @@ public static class GroupConfig
 
         return WhyTooSlow(broker, before, after, "consumer") ?? WhyTooSlow(broker, before, after, "share")
             ?? WhyTooSlow(broker, before, after, "streams");
+    }
+
+    private static PatientRetries PatientRetriesOf(
+        BrokerConfigValues broker, IReadOnlyDictionary<string, string> overrides)
+    {
+        var (usual, limit, locks) = (PatientRetries.Default, Bounded[5], Bounded[6]);
+        var deliveriesMax = IsChosen(limit.Name)
+            ? Clamped(broker, overrides, limit.Name, limit.Bounds)
+            : Math.Min(usual.DeliveriesMax, BrokerNumber(broker, limit.Bounds, "max"));
+        var backoffMsMax = IsChosen(BackoffKey) || IsChosen(BackoffMaxKey)
+            ? Number(broker, overrides, BackoffMaxKey)
+            : usual.BackoffMsMax;
+        var backoffMs = IsChosen(BackoffKey)
+            ? Number(broker, overrides, BackoffKey)
+            : Math.Min(usual.BackoffMs, backoffMsMax);
+        return new((int)deliveriesMax, (int)backoffMs, (int)backoffMsMax, IsChosen(locks.Name) ? 0 : usual.WaitingMax);
+
+        bool IsChosen(string name) =>
+            overrides.ContainsKey(name) || (Catalog[name].BrokerKey is { } key && broker.IsSet(key));
     }
 
     private static long Clamped(

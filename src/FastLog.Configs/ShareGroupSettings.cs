@@ -30,4 +30,7 @@ public sealed record ShareGroupSettings(
 
     /// <summary>Kafka's rules for the dead letter topic; null where FastLog's key names it.</summary>
     public DeadLetterQueue? DeadLetterQueue { get; init; }
+
+    /// <summary>What holds for the records of patient members instead.</summary>
+    internal PatientRetries Patient { get; init; } = PatientRetries.Default;
 }

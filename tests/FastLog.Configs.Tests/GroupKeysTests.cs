@@ -90,6 +90,6 @@ public sealed class GroupKeysTests
         Assert.Equal(new StreamsGroupSettings(45_000, 5_000, 1, 3_000), GroupConfig.StreamsSettingsOf(strict, own));
     }
 
-    private static BrokerConfig Parse(params string[] overrides) =>
+    internal static BrokerConfig Parse(params string[] overrides) =>
         BrokerConfig.Parse(ServerProperties.Empty.With(overrides), "localhost").Config;
 }

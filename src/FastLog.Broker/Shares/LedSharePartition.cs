@@ -65,7 +65,13 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
 
     private long LogEndOffset => _partition.EndOffsetFor(Isolation);
 
-    private DeliveryRules Rules => new(_settings.LockDurationMs, _settings.DeliveriesMax, _settings.RecordLocksMax)
+    private DeliveryRules Rules => UsualRules.WithPatience(
+        _settings.Patient.DeliveriesMax,
+        _settings.Patient.BackoffMs,
+        _settings.Patient.BackoffMsMax,
+        _settings.Patient.WaitingMax);
+
+    private DeliveryRules UsualRules => new(_settings.LockDurationMs, _settings.DeliveriesMax, _settings.RecordLocksMax)
     {
         DelayMs = _settings.DelayMs,
         BackoffMs = _settings.BackoffMs,

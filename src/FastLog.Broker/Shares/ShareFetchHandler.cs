@@ -129,6 +129,7 @@ internal sealed class ShareFetchHandler(ShareService shares, LeaderHints hints, 
                 BatchSize = request is { ShareAcquireMode: BatchOptimized, BatchSize: > 0 }
                     ? request.BatchSize
                     : long.MaxValue,
+                IsPatient = request.IsPatient,
             };
             await fetch.FetchAsync(partitions, budget, Math.Min(request.MinBytes, bytesMax), waitMsMax)
                 .ConfigureAwait(false);

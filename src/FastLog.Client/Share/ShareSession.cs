@@ -63,6 +63,7 @@ internal sealed class ShareSession(int nodeId, string memberId, ClusterClient cl
                 BatchSize = recordsMax,
                 ShareAcquireMode =
                     _connection.Supports(ApiKey.ShareFetch, FirstVersionWithRecordLimit) ? RecordLimitMode : default,
+                IsPatient = true,
             };
             request.AddPartitions(partitions, sent);
             if (_partitions != partitions)

@@ -21,14 +21,17 @@ internal static class GroupLevelKeys
         IntKey("fastlog.share.delivery.delay.ms", "0", AtLeast(0), Medium, ClusterWide,
             "Delay between a record's timestamp and its first delivery to a share group.").Used(),
         IntKey("fastlog.share.retry.backoff.max.ms", "60000", AtLeast(0), Medium, ClusterWide,
-            "Upper limit for fastlog.share.retry.backoff.ms as it doubles.").Used(),
+            "Upper limit for fastlog.share.retry.backoff.ms as it doubles. FastLog's own workers get 25000 unless the "
+            + "group sets one of the two keys.").Used(),
         IntKey("fastlog.share.retry.backoff.ms", "0", AtLeast(0), Medium, ClusterWide,
-            "Backoff before a record is redelivered to a share group; it doubles with every attempt.").Used(),
+            "Backoff before a record is redelivered to a share group; it doubles with every attempt. Unless it is "
+            + "set, FastLog's own workers get 1000.").Used(),
         TextKey("share.auto.offset.reset", "latest", OffsetReset, Medium, ClusterWide,
             "Where a share group without a start offset begins: earliest, latest, or by_duration: and an ISO 8601 "
             + "duration.").Used(),
         IntKey("share.delivery.count.limit", "5", Between(1, 1000), Medium, ClusterWide,
-            "Maximum delivery attempts for a record in a share group.").Used()
+            "Maximum delivery attempts for a record in a share group. Unless the group or the node sets a limit, "
+            + "FastLog's own workers get 30.").Used()
             .DefaultsTo("group.share.delivery.count.limit"),
         IntKey("share.heartbeat.interval.ms", "5000", AtLeast(1), Medium, ClusterWide,
             "Heartbeat interval of the members of a share group.").Used()

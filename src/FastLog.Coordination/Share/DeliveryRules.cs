@@ -21,8 +21,23 @@ public sealed record DeliveryRules(int LockDurationMs, int DeliveriesMax, int Un
     /// <summary>Whether batches halve with every try from half the tries on, as in Kafka 4.2.</summary>
     public bool HalvesBatches { get; init; }
 
+    /// <summary>The rules for records that a patient member holds or has released; null if they are these.</summary>
+    internal DeliveryRules? Patient { get; private init; }
+
+    /// <summary>How many records of patient members may wait for a retry beyond <see cref="UnfinishedMax"/>.</summary>
+    internal int WaitingMax { get; private init; }
+
     /// <summary>The pause after so many failed tries.</summary>
     public long BackoffMsAfter(int deliveryCount) => deliveryCount == 0
         ? 0
         : Math.Min((long)BackoffMs << Math.Min(deliveryCount - 1, 31), Math.Max(BackoffMs, BackoffMsMax));
+
+    /// <summary>These rules, with other retries for the records of patient members.</summary>
+    internal DeliveryRules WithPatience(int deliveriesMax, int backoffMs, int backoffMsMax, int waitingMax) => this with
+    {
+        Patient = this with { DeliveriesMax = deliveriesMax, BackoffMs = backoffMs, BackoffMsMax = backoffMsMax },
+        WaitingMax = waitingMax,
+    };
+
+    internal DeliveryRules For(bool isPatient) => isPatient ? Patient ?? this : this;
 }

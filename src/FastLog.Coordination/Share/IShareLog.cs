@@ -36,6 +36,9 @@ public sealed class FetchBudget(long records, long bytes, bool isExact)
     /// <summary>After so many records, the next batch of the log begins a new range of acquired records.</summary>
     public long BatchSize { get; init; } = long.MaxValue;
 
+    /// <summary>Whether the member asks for the retries of <see cref="DeliveryRules.Patient"/>.</summary>
+    internal bool IsPatient { get; init; }
+
     internal long Records { get; set; } = records;
 
     internal long Bytes { get; set; } = bytes;

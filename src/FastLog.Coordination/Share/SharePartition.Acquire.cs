@@ -12,6 +12,8 @@ public sealed partial class SharePartition
     private long? _stalledUntilMs;
     private (long Offset, long AtMs) _seenEnd;
     private InFlightBatch _newest = new(-1, -1);
+    private long _nextRetryOffset;
+    private bool _isTurnOfNewRecords;
 
     /// <summary>Where <c>Acquire</c> would begin; the highest number while it can hand nothing out.</summary>
     public long NextOffset => _stalledUntilMs is null ? FindAvailable(0).First : Nothing;
@@ -30,7 +32,49 @@ public sealed partial class SharePartition
     {
         Expire(nowMs);
         List<StateBatch> acquired = [];
-        var (offset, endBefore) = (FindAvailable(0).First, EndOffset);
+        // Patient retries take turns with new records, and with each other. Else a few jobs that fail slowly would keep
+        // a worker from all others for as long as they are retried.
+        ReadOnlySpan<long> starts = [EndOffset, _nextRetryOffset, 0];
+        foreach (var start in starts[(!budget.IsPatient || _nextRetryOffset == 0 ? 2 : _isTurnOfNewRecords ? 0 : 1)..])
+        {
+            AcquireFrom(start, memberId, budget, log, nowMs, wallAheadMs, acquired);
+            if (acquired.Count > 0 || _stalledUntilMs is not null)
+            {
+                break;
+            }
+        }
+
+        if (budget.IsPatient && acquired is [.., var last])
+        {
+            var isRetry = last.DeliveryCount > 1;
+            _nextRetryOffset = isRetry ? last.LastOffset + 1 : _isTurnOfNewRecords ? _nextRetryOffset : 0;
+            _isTurnOfNewRecords = isRetry;
+        }
+
+        return acquired;
+    }
+
+    /// <summary>Archives what retention has removed. Members may still acknowledge what they hold of it.</summary>
+    public void SkipTo(long logStartOffset)
+    {
+        _logStartOffset = logStartOffset;
+        if (StartOffset < logStartOffset)
+        {
+            _delayedUntilMs = null;
+            Skip(StartOffset, logStartOffset - 1);
+        }
+    }
+
+    private void AcquireFrom(
+        long fromOffset,
+        string memberId,
+        FetchBudget budget,
+        IShareLog log,
+        long nowMs,
+        long wallAheadMs,
+        List<StateBatch> acquired)
+    {
+        var (offset, endBefore) = (FindAvailable(fromOffset).First, EndOffset);
         for (var i = 0; i < BatchesPerFetchMax && !budget.IsSpent && offset < log.EndOffset; i++)
         {
             if (log.Find(offset) is not { } batch)
@@ -52,7 +96,7 @@ public sealed partial class SharePartition
             else
             {
                 var free = FindAvailable(offset);
-                if (!budget.HasRecords && ShrunkCount(free) is { } count)
+                if (!budget.HasRecords && ShrunkCount(free, budget) is { } count)
                 {
                     budget.Shrink(free.Batch!, count);
                 }
@@ -77,19 +121,6 @@ public sealed partial class SharePartition
 
             offset = FindAvailable(offset).First;
         }
-
-        return acquired;
-    }
-
-    /// <summary>Archives what retention has removed. Members may still acknowledge what they hold of it.</summary>
-    public void SkipTo(long logStartOffset)
-    {
-        _logStartOffset = logStartOffset;
-        if (StartOffset < logStartOffset)
-        {
-            _delayedUntilMs = null;
-            Skip(StartOffset, logStartOffset - 1);
-        }
     }
 
     // A batch is no younger than the moment when it was seen in the log: a timestamp far ahead must not stop the queue.
@@ -101,21 +132,25 @@ public sealed partial class SharePartition
 
     // A last try is a fetch of its own: a record that kills its workers must not take its neighbours with it.
     // Kafka leaves the second delivery whole, even if it is the last.
-    private bool IsLastTry(Run run) =>
-        run.DeliveryCount >= (_rules.HalvesBatches ? 2 : 1) && run.DeliveryCount + 1 >= _rules.DeliveriesMax;
+    private bool IsLastTry(Run run, FetchBudget budget) =>
+        run.DeliveryCount >= (_rules.HalvesBatches ? 2 : 1) && run.DeliveryCount + 1 >= DeliveriesMaxOf(run, budget);
+
+    private int DeliveriesMaxOf(Run run, FetchBudget budget) =>
+        _rules.For(run.IsPatient && budget.IsPatient).DeliveriesMax;
 
     /// <summary>How many records a fetch may have that begins with these; null unless they failed often.</summary>
-    private long? ShrunkCount(Run run)
+    private long? ShrunkCount(Run run, FetchBudget budget)
     {
-        var halvings = run.DeliveryCount + 1 - Math.Max(2, (_rules.DeliveriesMax + 1) / 2);
-        return IsLastTry(run) ? 1
+        var halvings = run.DeliveryCount + 1 - Math.Max(2, (DeliveriesMaxOf(run, budget) + 1) / 2);
+        return IsLastTry(run, budget) ? 1
             : _rules.HalvesBatches && halvings > 0 ? Math.Max(1, run.Batch!.Count >> Math.Min(halvings, 63))
             : null;
     }
 
     /// <summary>Whether records may go into a fetch together with others.</summary>
     private bool MayJoin(Run run, FetchBudget budget) =>
-        !IsLastTry(run) && (budget.ShrunkTo is { } batch ? run.Batch == batch : ShrunkCount(run) is null);
+        !IsLastTry(run, budget)
+        && (budget.ShrunkTo is { } batch ? run.Batch == batch : ShrunkCount(run, budget) is null);
 
     /// <summary>The first records from an offset on that may be handed out, if the log has them.</summary>
     private Run FindAvailable(long offset)
@@ -131,7 +166,8 @@ public sealed partial class SharePartition
             }
         }
 
-        var room = Math.Min(_rules.UnfinishedMax - _unfinished.Count, Nothing - EndOffset);
+        var counted = _unfinished.Count - Math.Min(_unfinished.WaitingCount, _rules.WaitingMax);
+        var room = Math.Min(_rules.UnfinishedMax - counted, Nothing - EndOffset);
         return room > 0 && _delayedUntilMs is null
             ? new Run(EndOffset, EndOffset + room - 1, RunState.Available, 0)
             : new Run(Nothing, Nothing, RunState.Available, 0);
@@ -168,6 +204,7 @@ public sealed partial class SharePartition
                 First = free.First,
                 Last = Math.Min(free.Last, wanted.Last),
                 DeliveryCount = (short)(free.DeliveryCount + 1),
+                IsPatient = budget.IsPatient,
                 Batch = free.Batch ?? _newest,
             };
             if (held.First == EndOffset)

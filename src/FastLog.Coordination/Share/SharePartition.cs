@@ -32,7 +32,10 @@ public sealed partial class SharePartition
             }
 
             var run = Loaded(batch.FirstOffset, batch.LastOffset, batch.DeliveryCount);
-            if (batch.State == DeliveryState.Archiving)
+            var isGivenUp = batch.State == DeliveryState.Archiving;
+            // Who held a record is not stored, but only a patient member takes it beyond the usual limit.
+            run = run with { IsPatient = run.DeliveryCount - (isGivenUp ? 1 : 0) >= rules.DeliveriesMax };
+            if (isGivenUp)
             {
                 _unfinished.Append(run.In(HasTriesLeft(run) ? RunState.Rejected : RunState.Exhausted));
             }
@@ -104,7 +107,7 @@ public sealed partial class SharePartition
 
     /// <summary>Releases what a member holds. The try counts, so a record that kills its workers runs out.</summary>
     public void ReleaseAll(string memberId, long nowMs) =>
-        _unfinished.ChangeAll(run => run.MemberId == memberId ? Release(run, nowMs) : run);
+        _unfinished.ChangeAll(run => run.MemberId == memberId ? Lose(run, nowMs) : run);
 
     /// <summary>
     /// Takes back what a member holds that leaves in order. It has acknowledged what it worked on, so the try does not
@@ -127,7 +130,7 @@ public sealed partial class SharePartition
         {
             _unfinished.ChangeAll(run =>
                 run.DueMs > nowMs ? run
-                : run.State == RunState.Acquired ? Release(run, nowMs)
+                : run.State == RunState.Acquired ? Lose(run, nowMs)
                 : run.In(RunState.Available));
         }
     }
@@ -201,7 +204,7 @@ public sealed partial class SharePartition
         return next > said.LastOffset;
     }
 
-    private bool HasTriesLeft(Run run) => run.DeliveryCount < _rules.DeliveriesMax;
+    private bool HasTriesLeft(Run run) => run.DeliveryCount < _rules.For(run.IsPatient).DeliveriesMax;
 
     private Run? Accept(Run run)
     {
@@ -220,9 +223,14 @@ public sealed partial class SharePartition
         return BackOff(run, nowMs);
     }
 
-    private Run BackOff(Run run, long nowMs) => _rules.BackoffMsAfter(run.DeliveryCount) is > 0 and var pauseMs
-        ? run.In(RunState.Paused, nowMs + pauseMs)
-        : run.In(RunState.Available);
+    // One of these records may have killed its worker. So they come singly as early as the usual rules say, and the
+    // others do not wait for the end of its patient retries.
+    private Run? Lose(Run run, long nowMs) => Release(run, nowMs) is { } lost ? lost with { IsPatient = false } : null;
+
+    private Run BackOff(Run run, long nowMs) =>
+        _rules.For(run.IsPatient).BackoffMsAfter(run.DeliveryCount) is > 0 and var pauseMs
+            ? run.In(RunState.Paused, nowMs + pauseMs)
+            : run.In(RunState.Available);
 
     private Run? GiveUp(Run run, RunState reason)
     {

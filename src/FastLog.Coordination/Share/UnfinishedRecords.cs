@@ -46,6 +46,12 @@ internal readonly record struct Run(
     /// <summary>What they were first delivered with; null until then.</summary>
     public InFlightBatch? Batch { get; init; }
 
+    /// <summary>Whether a patient member holds them, or has released them by an acknowledgement.</summary>
+    public bool IsPatient { get; init; }
+
+    /// <summary>How many of them wait for the retry that a patient member has asked for.</summary>
+    public long WaitingCount => IsPatient && State is RunState.Paused or RunState.Available ? Count : 0;
+
     public Run In(RunState state, long dueMs = long.MaxValue) =>
         this with { State = state, DueMs = dueMs, MemberId = null };
 }
@@ -60,6 +66,9 @@ internal sealed class UnfinishedRecords
     private readonly long[] _counts = new long[Enum.GetValues<RunState>().Length];
 
     public long Count { get; private set; }
+
+    /// <inheritdoc cref="Run.WaitingCount"/>
+    public long WaitingCount { get; private set; }
 
     /// <summary>No run is due before this time.</summary>
     public long DueMs { get; private set; } = long.MaxValue;
@@ -106,6 +115,7 @@ internal sealed class UnfinishedRecords
         {
             var run = _runs[i];
             Count -= run.Count;
+            WaitingCount -= run.WaitingCount;
             _counts[(int)run.State] -= run.Count;
             if (change(run) is { } changed)
             {
@@ -120,6 +130,7 @@ internal sealed class UnfinishedRecords
     private void Enter(Run run)
     {
         Count += run.Count;
+        WaitingCount += run.WaitingCount;
         _counts[(int)run.State] += run.Count;
         DueMs = Math.Min(DueMs, run.DueMs);
     }

@@ -85,6 +85,7 @@ public sealed class ShareConsumerTests : IAsyncLifetime
     [Fact]
     public async Task A_worker_that_throws_uses_up_a_try_of_that_record_only()
     {
+        await ConfigureAsync("fastlog.share.retry.backoff.ms", "0");
         await WriteAsync("a", "b", "c");
 
         await Assert.ThrowsAsync<InvalidDataException>(async () =>
@@ -98,6 +99,26 @@ public sealed class ShareConsumerTests : IAsyncLifetime
 
         await using var next = Join();
         Assert.Equal("b2 c1", Show(await TakeAsync(next, 2)));
+    }
+
+    [Theory]
+    [InlineData("fastlog.share.retry.backoff.max.ms", "1", 30)]
+    [InlineData("share.delivery.count.limit", "2", 2)]
+    public async Task A_released_job_has_thirty_tries_unless_its_group_has_a_limit(string key, string value, int tries)
+    {
+        await ConfigureAsync(key, value);
+        await WriteAsync("a");
+        await using var worker = Join();
+
+        for (var count = 1; count <= tries; count++)
+        {
+            var held = await TakeAsync(worker, 1);
+            Assert.Equal($"a{count}", Show(held));
+            held[0].Acknowledge(AcknowledgeType.Release);
+        }
+
+        await worker.CommitAsync();
+        Assert.Equal(new ShareGroupOffset(1, 0), (await _admin.ListShareGroupOffsetsAsync("g"))[Jobs]);
     }
 
     [Fact]

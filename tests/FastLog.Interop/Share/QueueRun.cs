@@ -49,6 +49,7 @@ internal sealed class QueueRun(ServerCluster cluster) : IAsyncDisposable
         [
             new("share.auto.offset.reset", ConfigChangeKind.Set, "earliest"),
             new("fastlog.share.dead.letter.topic", ConfigChangeKind.Set, DeadLetters),
+            new("fastlog.share.retry.backoff.max.ms", ConfigChangeKind.Set, "20"),
         ]);
         // Last, so that a broker that knows the topic knows the group's configs too.
         await cluster.CreateTopicAsync(QueueWorker.Topic, PartitionsCount, inSyncMin);
