@@ -94,7 +94,8 @@ internal static class ProduceCommand
         var server = ClientCommand.BootstrapServer();
         var json = OutputOption.JsonInput(
             "Read what fastlog consume --json prints, one object per line: partition, timestamp, key, value and "
-            + "headers; -K and -Z do not apply. A faulty record is refused; input without records is stored as text. "
+            + "headers; -K and -Z do not apply. A faulty record is refused, and so is one that the topic's retention "
+            + "has already passed; input without records is stored as text. "
             + "Also reads the console's JSON lines, and prints the final summary as JSON on stdout.");
         var command = new Command(
             "produce",

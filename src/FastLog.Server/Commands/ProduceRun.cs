@@ -26,6 +26,7 @@ internal sealed class ProduceRun(ProducerOptions options) : IDeliveryHandler
     private string? _failure;
     private bool _hasWarnedOfDecoded;
     private bool? _takesRecords;
+    private TopicRetention? _retention;
 
     public ReadOnlyMemory<byte> KeySeparator { get; init; }
 
@@ -65,7 +66,7 @@ internal sealed class ProduceRun(ProducerOptions options) : IDeliveryHandler
             try
             {
                 await BeginAsync(producer, cancellationToken).ConfigureAwait(false);
-                await SendAllAsync(producer, target, input, cancellationToken).ConfigureAwait(false);
+                await SendAllAsync(producer, topic, target, input, cancellationToken).ConfigureAwait(false);
                 await CommitAsync(producer).ConfigureAwait(false);
                 isWhole = true;
             }
@@ -123,13 +124,18 @@ internal sealed class ProduceRun(ProducerOptions options) : IDeliveryHandler
         encoder is null ? headers : Array.FindAll(headers, header => !Ascii.Equals(header.Key.Span, encoder.IdHeader));
 
     private async Task SendAllAsync(
-        Producer producer, TopicProducer target, Stream input, CancellationToken cancellationToken)
+        Producer producer, string topic, TopicProducer target, Stream input, CancellationToken cancellationToken)
     {
         var lines = new LineReader(input, options.MaxRequestSizeBytes * (Json ? JsonBytesPerByteMax : 1), Raw);
         // After a failure the rest would most likely fail too, and what the user sees must be the first one.
         while (Volatile.Read(ref _failure) is null && await lines.ReadAsync(cancellationToken).ConfigureAwait(false))
         {
             _takesRecords ??= Raw ? false : HasRecords(lines);
+            if (_takesRecords == true)
+            {
+                _retention ??= await TopicRetention.FetchAsync(options, topic, cancellationToken).ConfigureAwait(false);
+            }
+
             while (_takesRecords is { } takesRecords && !TrySendRead(target, lines, takesRecords))
             {
                 if (_linesLeft == 0)
@@ -220,6 +226,12 @@ internal sealed class ProduceRun(ProducerOptions options) : IDeliveryHandler
         catch (JsonException e)
         {
             throw new InvalidDataException($"line {lineNumber}: {JsonRecord.Reason(e)}", e);
+        }
+
+        var nowMs = options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds();
+        if (_retention!.WhyLost(record.TimestampMs, nowMs) is { } why)
+        {
+            throw new InvalidDataException($"line {lineNumber}: {why}");
         }
 
         var headers = WithoutIdHeader(KeyEncoder, WithoutIdHeader(ValueEncoder, record.Headers));
