@@ -102,6 +102,13 @@ public sealed class AvroSerde<T> : SchemaSerde<T>
 
     private DatumReader<T> ReaderOf(ParsedSchema writer)
     {
+        // Apache.Avro applies the reader's scale or unit of time to what the writer meant in another.
+        var found = _schema is RecordSchema ? SchemaOf(default!).Parsed.CheckReading(writer) : [];
+        if (found.FirstOrDefault(one => one.Rule == Compatibility.AlteredValue) is { } altered)
+        {
+            throw new SchemaException($"the record cannot be read as {typeof(T).Name}: {altered}");
+        }
+
         var written = Schema.Parse(writer.Format("resolved"));
         return _schema is RecordSchema
             ? new SpecificDatumReader<T>(written, _schema)

@@ -88,10 +88,12 @@ public abstract class SchemaSerde<T> : ISerializer<T>, IDeserializer<T>
         }
 
         // A JSON Schema is needed either way, since nothing else holds a value to it.
-        return _options.UseLatestVersion || _type == SchemaType.Json
-            ? new(
-                found.Id, await _registry.GetParsedInAsync(found.Subject, found.Id, cancellation).ConfigureAwait(false))
-            : new(found.Id, null);
+        var writesRegistered = _options.UseLatestVersion || _type == SchemaType.Json;
+        var registered = writesRegistered || found.RuleSet is not null
+            ? await _registry.GetParsedInAsync(found.Subject, found.Id, cancellation).ConfigureAwait(false)
+            : null;
+        registered?.CheckWriting();
+        return new(found.Id, writesRegistered ? registered : null);
     }
 
     private async Task<RegisteredSchema> FindAsync(LocalSchema local, string subject, CancellationToken cancellation)

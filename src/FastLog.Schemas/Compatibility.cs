@@ -26,7 +26,7 @@ public enum CompatibilityLevel
 }
 
 /// <summary>One reason why a schema cannot read what another wrote.</summary>
-/// <param name="Rule">The rule that is broken, under the name that Confluent's registry gives it.</param>
+/// <param name="Rule">The rule that is broken, under Confluent's name if its registry has the rule.</param>
 /// <param name="Path">The field or type that breaks it.</param>
 /// <param name="Description">How it does.</param>
 public sealed record Incompatibility(string Rule, string Path, string Description)
@@ -38,6 +38,9 @@ public sealed record Incompatibility(string Rule, string Path, string Descriptio
 /// <summary>Holds a new schema against the versions of its subject.</summary>
 public static class Compatibility
 {
+    /// <summary>The rule that a reader breaks if it would get another amount or time than was written.</summary>
+    public const string AlteredValue = "LOGICAL_TYPE_MISMATCH";
+
     internal const string Undecided = "SCHEMA_TOO_COMPLEX";
 
     private static readonly string[] Names =

@@ -42,6 +42,9 @@ public abstract class ParsedSchema
     /// </summary>
     public virtual bool CountsMapEntries => false;
 
+    /// <summary>The rule that has producers encrypt its records. It is set before anybody gets the schema.</summary>
+    internal string? EncryptionRule { get; set; }
+
     /// <summary>Parses a schema. Nothing is downloaded or read from disk.</summary>
     /// <param name="source">The schema.</param>
     /// <param name="find">Gives the schema that a reference names, or null if there is none.</param>
@@ -107,19 +110,39 @@ public abstract class ParsedSchema
     /// <exception cref="SchemaException">The record does not fit.</exception>
     public string ToJson(ReadOnlyMemory<byte> body) => Guarded(() => Decode(body));
 
+    /// <summary>Refuses a schema that came from a registry with a rule of encryption, which nothing here runs.
+    /// </summary>
+    /// <exception cref="SchemaException">Its records would be stored in clear text.</exception>
+    public void CheckWriting()
+    {
+        if (EncryptionRule is { } rule)
+        {
+            throw new SchemaException(
+                $"the schema has the encryption rule '{rule}', which FastLog cannot run, so records would be stored in "
+                + "clear text; write them with a serializer that runs the rule, such as Confluent's");
+        }
+    }
+
     /// <summary>JSON as the body of a record.</summary>
     /// <param name="json">The record.</param>
     /// <param name="message">The name of a Protobuf message; by default the first of the file.</param>
-    /// <exception cref="SchemaException">The record does not fit.</exception>
-    public byte[] FromJson(string json, string? message = null) => Guarded(() => Encode(json, message));
+    /// <exception cref="SchemaException">The record does not fit, or <see cref="CheckWriting"/> fails.</exception>
+    public byte[] FromJson(string json, string? message = null)
+    {
+        CheckWriting();
+        return Guarded(() => Encode(json, message));
+    }
 
     /// <summary>The body of a record that another schema wrote, as this one writes it. Fields go by name.</summary>
     /// <param name="writer">The other schema, of the same language.</param>
     /// <param name="body">What it wrote.</param>
     /// <param name="message">The name of a Protobuf message; by default the first of the file.</param>
-    /// <exception cref="SchemaException">The record does not fit.</exception>
-    public byte[] FromRecord(ParsedSchema writer, ReadOnlyMemory<byte> body, string? message = null) =>
-        Guarded(() => Rewrite(writer, body, message));
+    /// <exception cref="SchemaException">The record does not fit, or <see cref="CheckWriting"/> fails.</exception>
+    public byte[] FromRecord(ParsedSchema writer, ReadOnlyMemory<byte> body, string? message = null)
+    {
+        CheckWriting();
+        return Guarded(() => Rewrite(writer, body, message));
+    }
 
     /// <summary>Checks the body of a record.</summary>
     /// <exception cref="SchemaException">The record does not fit.</exception>

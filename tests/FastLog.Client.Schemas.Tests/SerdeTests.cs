@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Net.Http.Json;
 using Avro;
 using Avro.Generic;
 using Avro.Specific;
@@ -169,6 +170,39 @@ public sealed class SerdeTests(RegistryNode node) : IClassFixture<RegistryNode>
         var bytes =
             await WriteAsync(new AvroSerde<Visit>(node.Client, new() { UseLatestVersion = true }), "latest", new());
         Assert.Equal("""{"n":1,"page":""}""", (await node.Client.DecodeAsync(bytes))!.Json);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_schema_with_a_rule_of_encryption_is_not_written_in_clear(bool usesLatest)
+    {
+        using var http = new HttpClient { BaseAddress = node.Url };
+        var ruleSet = new { domainRules = new[] { new { name = "hide", type = "ENCRYPT" } } };
+        using var answer = await http.PostAsJsonAsync(
+            "subjects/secret-value/versions", new { schema = Visit._SCHEMA.ToString(), ruleSet });
+        answer.EnsureSuccessStatusCode();
+        var serde = new AvroSerde<Visit>(node.Client, new() { UseLatestVersion = usesLatest });
+
+        var refusal = await Assert.ThrowsAsync<SchemaException>(() => WriteAsync(serde, "secret", new()));
+
+        Assert.Contains("the encryption rule 'hide'", refusal.Message);
+    }
+
+    [Fact]
+    public async Task A_class_does_not_read_a_decimal_of_another_scale()
+    {
+        var serde = new AvroSerde<Payment>(node.Client);
+        var finer = await node.Client.RegisterAsync(
+            "finer-value", new(SchemaType.Avro, Payment.Text.Replace("\"scale\":2", "\"scale\":4")));
+        var same = await node.Client.RegisterAsync("same-value", new(SchemaType.Avro, Payment.Text));
+        const string json = """{"amount":12.34}""";
+
+        var refusal = await Assert.ThrowsAsync<SchemaException>(
+            async () => await ReadAsync(serde, await node.Client.EncodeAsync(finer, json)));
+
+        Assert.Contains("decimal(9, 4) read as decimal(9, 2)", refusal.Message);
+        Assert.Equal(12.34m, (decimal)(await ReadAsync(serde, await node.Client.EncodeAsync(same, json))).Amount);
     }
 
     [Fact]

@@ -26,6 +26,34 @@ public sealed class SchemaRegistryClientTests
         Assert.Equal(2, _answers.Requests.Count);
     }
 
+    [Theory]
+    [InlineData("{'domainRules':[{'name':'c','type':'CEL'},{'name':'hide','type':'ENCRYPT'}]}", true)]
+    [InlineData("{'encodingRules':[{'name':'hide','type':'ENCRYPT_PAYLOAD','mode':'WRITE'}]}", true)]
+    [InlineData("{'domainRules':[{'name':'hide','type':'ENCRYPT','disabled':true}]}", false)]
+    [InlineData("{'domainRules':[{'name':'hide','type':'ENCRYPT','mode':'READ'}]}", false)]
+    [InlineData("{'domainRules':[{'name':'c','type':'CEL'}],'encodingRules':null}", false)]
+    [InlineData("null", false)]
+    public async Task A_schema_with_a_rule_of_encryption_is_read_but_not_written(string ruleSet, bool isRefused)
+    {
+        _answers.Bodies["/schemas/ids/7"] = $$"""{"schema":"\"int\"","ruleSet":{{Json(ruleSet)}}}""";
+        using var client = Client("http://one.invalid");
+        var schema = await client.GetParsedAsync(7);
+        byte[] body = [2];
+
+        Assert.Equal("1", schema.ToJson(body));
+        foreach (var write in (Func<byte[]>[])[() => schema.FromJson("1"), () => schema.FromRecord(schema, body)])
+        {
+            if (isRefused)
+            {
+                Assert.Contains("the encryption rule 'hide'", Refusal(() => write()));
+            }
+            else
+            {
+                Assert.Equal(body, write());
+            }
+        }
+    }
+
     [Fact]
     public async Task A_header_may_name_the_schema_and_the_message()
     {

@@ -1,6 +1,7 @@
 namespace FastLog.Schemas.AvroSchemas;
 
 /// <summary>Finds where the schema resolution of Avro's specification would fail for some record.</summary>
+/// <remarks>It also finds where resolution succeeds and gives another value than was written.</remarks>
 internal sealed class AvroComparison
 {
     private readonly Queue<(AvroType Reader, AvroType Writer, string Path)> _pending = [];
@@ -26,6 +27,26 @@ internal sealed class AvroComparison
         or ("float", "double")
         or ("string", "bytes")
         or ("bytes", "string");
+
+    /// <summary>The bytes hold only digits or a count, and the reader's schema says what they stand for.</summary>
+    private static IEnumerable<Incompatibility> CompareMeanings(AvroType reader, AvroType writer, string path)
+    {
+        var isAltered = reader.IsDecimal || writer.IsDecimal
+            ? (reader.IsBigDecimal, reader.Decimal?.Scale) != (writer.IsBigDecimal, writer.Decimal?.Scale)
+            : AvroTimes.IsTime(reader) && AvroTimes.IsTime(writer) && reader.Logical != writer.Logical;
+        return isAltered
+                ? [new(Compatibility.AlteredValue, path, $"{Both()} would give another value; add a new field instead")]
+            : reader.Decimal?.Precision < writer.Decimal?.Precision
+                ? [new("DECIMAL_PRECISION_NARROWED", path, $"{Both()} may have too many digits")]
+            : [];
+
+        string Both() => $"{MeaningOf(writer)} read as {MeaningOf(reader)}";
+    }
+
+    private static string MeaningOf(AvroType type) =>
+        type.Decimal is var (precision, scale) ? $"decimal({precision}, {scale})"
+        : type.IsBigDecimal || AvroTimes.IsTime(type) ? type.Logical!
+        : type.ToString();
 
     private static IEnumerable<Incompatibility> CompareSymbols(AvroType reader, AvroType writer, string path)
     {
@@ -66,7 +87,9 @@ internal sealed class AvroComparison
         if (!Matches(reader, writer))
         {
             var rule = reader.Kind == writer.Kind ? "NAME_MISMATCH" : "TYPE_MISMATCH";
-            return Promotes(reader, writer) ? [] : [new(rule, path, $"{writer} cannot be read as {reader}")];
+            return Promotes(reader, writer)
+                ? CompareMeanings(reader, writer, path)
+                : [new(rule, path, $"{writer} cannot be read as {reader}")];
         }
 
         switch (reader.Kind)
@@ -85,7 +108,7 @@ internal sealed class AvroComparison
             case "record" when _seen.Add((reader, writer)):
                 return CompareFields(reader, writer);
             default:
-                return [];
+                return CompareMeanings(reader, writer, path);
         }
     }
 

@@ -10,6 +10,9 @@ internal static class AvroTimes
     private const string Local = $"{Date}'T'{Time}";
     private const string Utc = $"{Local}'Z'";
 
+    /// <summary>Whether the type is a date, a time of day or a timestamp.</summary>
+    public static bool IsTime(AvroType type) => ToText(0, type) is not null;
+
     /// <summary>Null when the type is no time, or the value lies outside the calendar.</summary>
     public static string? ToText(long value, AvroType type) => (type.Kind, type.Logical) switch
     {

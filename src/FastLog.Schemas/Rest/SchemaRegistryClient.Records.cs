@@ -139,11 +139,13 @@ public sealed partial class SchemaRegistryClient
     private async Task<ParsedSchema> FetchAsync(int id, Guid guid, string? subject)
     {
         var byId = FormattableString.Invariant($"schemas/ids/{id}{In(subject)}");
-        var source = GetAsync(
+        var (source, encryptionRule) = await GetAsync(
             guid == Guid.Empty ? byId : $"schemas/guids/{guid}",
-            json => InContextOf(json.FindText("subject"), ReadSource(json)),
-            default);
-        return await ParseAsync(await source.ConfigureAwait(false)).ConfigureAwait(false);
+            json => (InContextOf(json.FindText("subject"), ReadSource(json)), EncryptionRules.FindIn(json)),
+            default).ConfigureAwait(false);
+        var schema = await ParseAsync(source).ConfigureAwait(false);
+        schema.EncryptionRule = encryptionRule;
+        return schema;
     }
 
     private sealed record Lookup(Task<ParsedSchema> Schema, long StartedAt)

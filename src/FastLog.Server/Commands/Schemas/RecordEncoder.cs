@@ -79,6 +79,7 @@ internal sealed class RecordEncoder(string part, int id, ParsedSchema schema, st
         }
 
         var schema = await registry.GetParsedInAsync(subject, id, cancellationToken).ConfigureAwait(false);
+        schema.CheckWriting();
         var message = parsed.Given($"--{part}-message");
         return message is null || schema.Type == SchemaType.Protobuf
             ? new(part, id, schema, message)

@@ -1,3 +1,4 @@
+using System.Net.Http.Json;
 using System.Text;
 using FastLog.Hosting;
 
@@ -48,6 +49,22 @@ public sealed class SchemaCommandTests : IAsyncLifetime
             await _shell.SucceedAsync("fastlog schema delete o -v 2 --permanent"));
         Assert.Matches(@"\no +1 +1 +AVRO\n$", await _shell.SucceedAsync("fastlog schema list"));
         Assert.Equal(1, (await _shell.RunAsync("fastlog schema show --id 2")).ExitCode);
+    }
+
+    [Fact]
+    public async Task A_schema_with_a_rule_of_encryption_is_refused_before_anything_is_stored()
+    {
+        using var http = new HttpClient { BaseAddress = _node.SchemaRegistryUrl };
+        var ruleSet = new { domainRules = new[] { new { name = "hide", type = "ENCRYPT" } } };
+        using var answer = await http.PostAsJsonAsync("subjects/o-value/versions", new { schema = Order, ruleSet });
+        answer.EnsureSuccessStatusCode();
+        Save("lines", """{"id":1}""");
+
+        var (exitCode, _, errors) = await _shell.RunAsync("fastlog produce o --file lines --value-schema latest");
+
+        Assert.NotEqual(0, exitCode);
+        Assert.Contains("the encryption rule 'hide'", errors);
+        Assert.DoesNotContain("stored 1", errors);
     }
 
     [Fact]
