@@ -13,9 +13,9 @@ public static partial class KafkaConfiguration
     private const string ProducerPrefix = "producer.";
     private const string ConsumerPrefix = "consumer.";
 
-    /// <inheritdoc cref="KafkaProperties.ToProducerOptions"/>
+    /// <inheritdoc cref="KafkaProperties.ToProducerOptions(IReadOnlyDictionary{string, string})"/>
     public static ProducerOptions ToProducerOptions(this IConfiguration section) =>
-        KafkaProperties.ToProducerOptions(PropertiesOf(section, ProducerPrefix));
+        KafkaProperties.ToProducerOptions(PropertiesOf(section, ProducerPrefix), ConfluentNameIn(section));
 
     /// <inheritdoc cref="KafkaProperties.ToConsumerOptions"/>
     public static ConsumerOptions ToConsumerOptions(this IConfiguration section) =>
@@ -24,6 +24,9 @@ public static partial class KafkaConfiguration
     /// <inheritdoc cref="KafkaProperties.ToClientOptions"/>
     public static ClientOptions ToClientOptions(this IConfiguration section) =>
         KafkaProperties.ToClientOptions(PropertiesOf(section, null));
+
+    private static string? ConfluentNameIn(IConfiguration section) => section.AsEnumerable(makePathsRelative: true)
+        .FirstOrDefault(setting => setting.Value is not null && WordStart().IsMatch(setting.Key)).Key;
 
     private static Dictionary<string, string> PropertiesOf(IConfiguration section, string? ownPrefix)
     {

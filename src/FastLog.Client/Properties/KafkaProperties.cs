@@ -25,22 +25,23 @@ public static class KafkaProperties
     /// <summary>The options of an <see cref="AdminClient"/>.</summary>
     /// <exception cref="FormatException">A property cannot be used; the message names it.</exception>
     public static ClientOptions ToClientOptions(IReadOnlyDictionary<string, string> properties) =>
-        Read(properties, _ => new ClientOptions());
+        Read(Translate(properties), _ => new ClientOptions());
 
     /// <summary>The options of a producer.</summary>
-    /// <exception cref="FormatException">A property cannot be used; the message names it.</exception>
+    /// <exception cref="FormatException">A property cannot be used; the message names it. Or the properties are
+    /// librdkafka's and name no partitioner.</exception>
     public static ProducerOptions ToProducerOptions(IReadOnlyDictionary<string, string> properties) =>
-        Read(properties, OfProducer);
+        ToProducerOptions(properties, confluentName: null);
 
     /// <summary>The options of a consumer.</summary>
     /// <exception cref="FormatException">A property cannot be used; the message names it.</exception>
     public static ConsumerOptions ToConsumerOptions(IReadOnlyDictionary<string, string> properties) =>
-        Read(properties, OfConsumer);
+        Read(Translate(properties), OfConsumer);
 
     /// <summary>The options of a share consumer.</summary>
     /// <exception cref="FormatException">A property cannot be used; the message names it.</exception>
     public static ShareConsumerOptions ToShareConsumerOptions(IReadOnlyDictionary<string, string> properties) =>
-        Read(properties, reader =>
+        Read(Translate(properties), reader =>
         {
             if (Array.Find(["isolation.level", "auto.offset.reset"], key => reader.Text(key) is not null) is { } key)
             {
@@ -51,11 +52,31 @@ public static class KafkaProperties
                 reader, reader.Text("group.id") ?? throw new FormatException("group.id: a share consumer needs one"));
         });
 
-    private static T Read<T>(IReadOnlyDictionary<string, string> properties, Func<PropertyReader, T> read)
+    /// <summary>The options of a producer.</summary>
+    /// <param name="properties">The properties.</param>
+    /// <param name="confluentName">One that the user has written as Confluent.Kafka's classes name it, or null.</param>
+    internal static ProducerOptions ToProducerOptions(
+        IReadOnlyDictionary<string, string> properties, string? confluentName)
+    {
+        var given = Translate(properties);
+        var options = Read(given, OfProducer);
+        // Neither default is safe: each would move the keys of a topic that the other library has written.
+        return (confluentName ?? given.Telltale) is { } name
+            && string.IsNullOrWhiteSpace(properties.GetValueOrDefault("partitioner"))
+                ? throw new FormatException(
+                    $"partitioner: it must be set, because {Quoted.Plain(name)} shows that these settings are for "
+                    + "librdkafka or Confluent.Kafka, whose default sends keys to other partitions than this client's. "
+                    + "Set partitioner=murmur2_random if FastLog.Client has written the topic so far, or "
+                    + "partitioner=consistent_random if librdkafka has")
+                : options;
+    }
+
+    private static LibrdkafkaProperties Translate(IReadOnlyDictionary<string, string> properties) =>
+        new(properties ?? throw new ArgumentNullException(nameof(properties)));
+
+    private static T Read<T>(LibrdkafkaProperties given, Func<PropertyReader, T> read)
         where T : ClientOptions
     {
-        ArgumentNullException.ThrowIfNull(properties);
-        var given = new LibrdkafkaProperties(properties);
         try
         {
             return Read(new PropertyReader(given.Translated), read);

@@ -57,6 +57,13 @@ internal sealed class LibrdkafkaProperties
             JavaOAuth + "JwtBearerJwtRetriever"),
     ];
 
+    // Java's client has these too, or the manual offers them as this client's own.
+    private static readonly string[] CommonNames =
+    [
+        "metadata.recovery.strategy", "metadata.recovery.rebootstrap.trigger.ms",
+        "sasl.kerberos.min.time.before.relogin", "sasl.username", "sasl.password", OAuth + "extensions",
+    ];
+
     private readonly Dictionary<string, string> _properties;
     private readonly Dictionary<string, string> _givenNames = [];
 
@@ -81,7 +88,14 @@ internal sealed class LibrdkafkaProperties
         {
             AddLogin();
         }
+
+        var spelled = Values.Where(one => IsSame(one.Value, given.GetValueOrDefault(one.Key))).Select(one => one.Key);
+        Telltale = given.Keys.Except(_properties.Keys).Except(CommonNames).Concat(spelled)
+            .FirstOrDefault(key => !string.IsNullOrWhiteSpace(given[key]));
     }
+
+    /// <summary>A property whose name or value only librdkafka knows, or null.</summary>
+    public string? Telltale { get; }
 
     /// <summary>All properties, under Java's names where Java has one.</summary>
     public IReadOnlyDictionary<string, string> Translated => _properties;
@@ -97,6 +111,9 @@ internal sealed class LibrdkafkaProperties
         double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number)
             ? Math.Ceiling(number * factor).ToString("F0", CultureInfo.InvariantCulture)
             : text;
+
+    private static bool IsSame(string value, string? given) =>
+        value.Equals(given?.Trim(), StringComparison.OrdinalIgnoreCase);
 
     private void RenameAll()
     {
@@ -157,8 +174,7 @@ internal sealed class LibrdkafkaProperties
         _givenNames[java] = name;
     }
 
-    private bool Has(string key, string value) =>
-        value.Equals(_properties.GetValueOrDefault(key)?.Trim(), StringComparison.OrdinalIgnoreCase);
+    private bool Has(string key, string value) => IsSame(value, _properties.GetValueOrDefault(key));
 
     /// <summary>Gathers the keys whose place in Java is the JAAS login.</summary>
     private void AddLogin()

@@ -11,18 +11,15 @@ internal sealed class RecordDeserializer<TKey, TValue>(IDeserializer<TKey> keys,
         var (key, value, isAtKey) = (default(TKey), default(TValue), true);
         try
         {
-            if (record.Key is { } keyBytes)
-            {
-                key = await keys.DeserializeAsync(keyBytes, new(record.Topic, true, headers), cancellationToken)
-                    .ConfigureAwait(false);
-            }
-
+            key = record.Key is { } keyBytes
+                ? await keys.DeserializeAsync(keyBytes, new(record.Topic, true, headers), cancellationToken)
+                    .ConfigureAwait(false)
+                : Null<TKey>();
             isAtKey = false;
-            if (record.Value is { } valueBytes)
-            {
-                value = await values.DeserializeAsync(valueBytes, new(record.Topic, false, headers), cancellationToken)
-                    .ConfigureAwait(false);
-            }
+            value = record.Value is { } valueBytes
+                ? await values.DeserializeAsync(valueBytes, new(record.Topic, false, headers), cancellationToken)
+                    .ConfigureAwait(false)
+                : Null<TValue>();
         }
         catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
@@ -40,4 +37,11 @@ internal sealed class RecordDeserializer<TKey, TValue>(IDeserializer<TKey> keys,
             Untyped = record,
         };
     }
+
+    // The default of a value type would pass for data: a tombstone would set a balance to 0.
+    private static T? Null<T>() => default(T) is null
+        ? default
+        : throw new FormatException(
+            $"it is null, which {typeof(T).Name} cannot hold; read it as a nullable type, for example long? with "
+            + "Serdes.Int64.OrNull()");
 }

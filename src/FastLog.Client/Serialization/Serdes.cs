@@ -62,7 +62,8 @@ public static class Serdes
         return new PlainSerde<T>(write, read);
     }
 
-    /// <summary>The same for a value type that may be null, as the value of a tombstone is.</summary>
+    /// <summary>The same for a value type that may be null, as the value of a tombstone is. Without it,
+    /// a consumer throws a <see cref="DeserializationException"/> for null.</summary>
     public static ISerde<T?> OrNull<T>(this ISerde<T> serde)
         where T : struct
     {

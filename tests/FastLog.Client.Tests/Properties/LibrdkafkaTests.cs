@@ -65,7 +65,8 @@ public sealed class LibrdkafkaTests
     {
         await using var cluster = new FakeCluster { NextFault = () => ProduceFault.Refuse };
         var partition = cluster.Create("t")[0];
-        await using var producer = ProducerOf(cluster, $"message.send.max.retries={retries} retry.backoff.ms=1");
+        await using var producer =
+            ProducerOf(cluster, $"message.send.max.retries={retries} retry.backoff.ms=1 partitioner=random");
 
         await Assert.ThrowsAsync<KafkaException>(() => producer.ProduceAsync("t", "k", "refused", Wait.Timeout()));
         Assert.Equal(retries + 1, cluster.Count(ApiKey.Produce));
@@ -93,7 +94,7 @@ public sealed class LibrdkafkaTests
             + "fetch.wait.max.ms=7 auto.offset.reset=largest socket.keepalive.enable=true metadata.max.age.ms=9 "
             + "topic.metadata.refresh.interval.ms=3 enable.ssl.certificate.verification=True "
             + "dotnet.producer.enable.background.poll=true security.protocol=sasl_plaintext sasl.mechanisms=GSSAPI "
-            + "sasl.kerberos.principal=me@HERE");
+            + "sasl.kerberos.principal=me@HERE partitioner=consistent_random");
 
         var producer = KafkaProperties.ToProducerOptions(properties);
         var consumer = KafkaProperties.ToConsumerOptions(properties);
@@ -104,6 +105,41 @@ public sealed class LibrdkafkaTests
         Assert.Equal(
             (7, OffsetReset.Latest, 3), (consumer.FetchMaxWaitMs, consumer.OffsetReset, consumer.MetadataAgeMsMax));
         Assert.Equal("me@HERE", JaasLogin.Parse(consumer.Security.Sasl!.JaasConfig!.Value).Find("principal"));
+    }
+
+    [Theory]
+    [InlineData("queue.buffering.max.ms", "5")]
+    [InlineData("socket.keepalive.enable", "true")]
+    [InlineData("dotnet.producer.enable.background.poll", "true")]
+    [InlineData("enable.ssl.certificate.verification", "true")]
+    [InlineData("auto.offset.reset", "smallest")]
+    [InlineData("acks", "Leader")]
+    public void A_producer_with_settings_of_librdkafka_must_name_its_partitioner(string key, string value)
+    {
+        var properties = Of($"{key}={value}");
+
+        var refusal = Assert.Throws<FormatException>(() => KafkaProperties.ToProducerOptions(properties)).Message;
+
+        Assert.StartsWith($"partitioner: it must be set, because {key} shows", refusal);
+        Assert.Contains("murmur2_random if FastLog.Client has written", refusal);
+        Assert.Contains("consistent_random if librdkafka has", refusal);
+        Assert.Equal("a:1", KafkaProperties.ToConsumerOptions(properties).BootstrapServers);
+        properties["partitioner"] = "murmur2_random";
+        Assert.Equal(Partitioner.Murmur2Random, KafkaProperties.ToProducerOptions(properties).Partitioner);
+    }
+
+    [Theory]
+    [InlineData("linger.ms=5 delivery.timeout.ms=60000 metadata.recovery.strategy=rebootstrap")]
+    [InlineData("security.protocol=SASL_PLAINTEXT sasl.mechanism=PLAIN sasl.username=me sasl.password=secret")]
+    public void Other_settings_need_no_partitioner(string properties) =>
+        Assert.Equal(Partitioner.Murmur2Random, KafkaProperties.ToProducerOptions(Of(properties)).Partitioner);
+
+    [Fact]
+    public void A_section_with_the_names_of_Confluents_classes_must_name_its_partitioner()
+    {
+        var section = new ConfigurationBuilder().AddCommandLine(["BootstrapServers=a:1"]).Build();
+
+        Assert.Contains("because BootstrapServers", Assert.Throws<FormatException>(section.ToProducerOptions).Message);
     }
 
     [Fact]

@@ -46,6 +46,23 @@ public sealed class TypedClientTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_tombstone_is_not_read_as_zero()
+    {
+        await using var producer = new Producer<string, long?>(Options, Serdes.Utf8, Serdes.Int64.OrNull());
+        await Task.WhenAll(producer.ProduceAsync("t", "gone", null), producer.ProduceAsync("t", "zero", 0));
+        await using var consumer = Join(Serdes.Int64);
+
+        var failure = await Assert.ThrowsAsync<DeserializationException>(
+            () => consumer.ConsumeAsync(Wait.Timeout()).AsTask());
+        consumer.Skip();
+        var next = await consumer.ConsumeAsync(Wait.Timeout());
+
+        Assert.Equal((0, false, true), (failure.Record.Offset, failure.IsKey, failure.IsMalformed));
+        Assert.Contains("OrNull()", failure.Message);
+        Assert.Equal(("zero", 0), (next.Key, next.Value));
+    }
+
+    [Fact]
     public async Task A_serializer_that_waits_keeps_its_place_and_holds_the_flush()
     {
         var registry = new WaitingSerializer();
