@@ -24,7 +24,7 @@ internal enum JsonKinds : short
     Array = 1 << 8,
     Null = 1 << 9,
 
-    /// <summary>A number beyond all types, or a string that is not Unicode.</summary>
+    /// <summary>A number that no type holds with all its digits, or a string that is not Unicode.</summary>
     Unfit = 1 << 10,
 
     Longs = Small | Large | WholeFraction,

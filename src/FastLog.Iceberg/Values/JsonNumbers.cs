@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace FastLog.Iceberg.Values;
 
-/// <summary>Converts JSON's numbers, which have any length, and rounds only fractions.</summary>
+/// <summary>Converts JSON's numbers, which have any length, to types that keep all their digits.</summary>
 internal static class JsonNumbers
 {
     private const int DigitsAlwaysKept = 15;
@@ -19,15 +19,15 @@ internal static class JsonNumbers
             : null;
 
     /// <summary>
-    /// The nearest double. A plain integer may be an id, so its double must print as the same digits, in the shortest
-    /// form or at the numeral's length. So must a number outside the normal range.
+    /// The nearest double, if that prints as the same digits, in the shortest form or at the numeral's length. So a
+    /// double that a producer has printed is taken, and an id or an amount with more digits is not.
     /// </summary>
     public static double? ToDouble(ReadOnlySpan<byte> numeral)
     {
         var number = double.Parse(numeral, NumberStyles.Float, CultureInfo.InvariantCulture);
         var digits = DigitsOf(numeral);
         var count = digits.Length - digits.Count((byte)'.');
-        var isKept = ((count <= DigitsAlwaysKept || numeral.ContainsAny(".eE"u8)) && double.IsNormal(number))
+        var isKept = (count <= DigitsAlwaysKept && double.IsNormal(number))
             || PrintsAs(number, "R", digits)
             || (count <= DigitsMax && PrintsAs(number, FormatsByDigits[count], digits));
         return isKept ? number : null;

@@ -103,9 +103,11 @@ internal sealed class JsonValueDecoder(JsonPlan root) : ValueDecoder
                 }
 
                 isSeen[position] = true;
-                json.Read();
-                WriteValue(ref json, body, plan.Children[position], columns[plan.Children[position].Index]);
-                continue;
+                var child = plan.Children[position];
+                if (TryWriteProperty(ref json, body, child, columns[child.Index], plan.IsOpen))
+                {
+                    continue;
+                }
             }
 
             if (!plan.IsOpen)
@@ -124,6 +126,37 @@ internal sealed class JsonValueDecoder(JsonPlan root) : ValueDecoder
         }
 
         undeclared?.End();
+    }
+
+    /// <summary>False, with the reader still at the name, for a number that only the map of text keeps exactly.
+    /// </summary>
+    private bool TryWriteProperty(
+        ref Utf8JsonReader json, ReadOnlySpan<byte> body, JsonPlan plan, ColumnWriter column, bool hasOther)
+    {
+        if (!hasOther || plan.Step != JsonStep.Number)
+        {
+            json.Read();
+            WriteValue(ref json, body, plan, column);
+            return true;
+        }
+
+        var ahead = json;
+        ahead.Read();
+        if (ahead.TokenType != JsonTokenType.Number)
+        {
+            WriteValue(ref ahead, body, plan, column);
+        }
+        else if (JsonNumbers.ToDouble(ahead.ValueSpan) is { } number)
+        {
+            ((PrimitiveWriter)column).WriteDouble(number);
+        }
+        else
+        {
+            return false;
+        }
+
+        json = ahead;
+        return true;
     }
 
     private void WriteArray(ref Utf8JsonReader json, ReadOnlySpan<byte> body, JsonPlan plan, ListWriter list)

@@ -46,6 +46,9 @@ public sealed class PlainJsonTests : IDisposable
     [InlineData("1", "[]")]
     [InlineData("1", "123456789012345678901234567890123456789")]
     [InlineData("1.5", "1e999")]
+    [InlineData("1.5", "99999999999999.99")]
+    [InlineData("1.5", "1.123456789012345678")]
+    [InlineData("[1.5]", "[2.5, 0.12345678901234567891]")]
     [InlineData("'x'", "'\\ud800'")]
     [InlineData("[1]", "[1, 2, true]")]
     public async Task What_no_column_can_hold_is_kept_as_text_beside_it(string first, string later)

@@ -13,6 +13,7 @@ public sealed class JsonValueTests(ITestOutputHelper output)
     private const string Text = "{'type':'string'}";
     private const string Open = "{'properties':{'a':{'type':'integer'}}}";
     private const string Closed = "{'properties':{'a':{'type':'integer'}},'additionalProperties':false}";
+    private const string Prices = "{'properties':{'a':{'type':'number'},'b':{'type':'number'}}}";
     private const string Counts = "{'type':'object','additionalProperties':{'type':'integer'}}";
 
     [Theory]
@@ -27,6 +28,8 @@ public sealed class JsonValueTests(ITestOutputHelper output)
     [InlineData("{'type':'object'}", "{'a':1}", "{value_json: '{'a':1}'}")]
     [InlineData($"{{'type':'array','items':[{Integer}]}}", "[1,'x']", "{value_json: ['1', ''x'']}")]
     [InlineData(Counts, "{'a':1,'b':null}", "{value: {'a': 1, 'b': null}}")]
+    [InlineData(Prices, "{'a':99999999999999.99,'b':0.5}", "{a: null, b: 0.5, _other: {'a': '99999999999999.99'}}")]
+    [InlineData(Prices, "{'a':null,'b':2}", "{a: null, b: 2, _other: null}")]
     [InlineData(Open, "{}", "{a: null, _other: null}")]
     [InlineData(Open, @"{'x':[1],'\u0061':2,'':'y'}", "{a: 2, _other: {'x': '[1]', '': ''y''}}")]
     [InlineData($"{{'oneOf':[{{'type':'null'}},{Closed}]}}", "{'a':1}", "{a: 1}")]
@@ -60,10 +63,11 @@ public sealed class JsonValueTests(ITestOutputHelper output)
         Assert.Contains(reason, Decode(schema, json));
 
     [Theory]
-    [InlineData("0.12345678901234567891", "{value: 0.12345678901234568}")]
-    [InlineData("33333333333333333333e-20", "{value: 0.3333333333333333}")]
-    public void A_long_fraction_becomes_the_nearest_double(string json, string row) =>
-        Assert.Equal(row, Decode(Number, json));
+    [InlineData("0.12345678901234567891")]
+    [InlineData("33333333333333333333e-20")]
+    [InlineData("99999999999999.99")]
+    public void A_fraction_that_a_double_would_round_is_rejected_where_no_map_can_keep_it(string json) =>
+        Assert.Contains("cannot hold exactly", Decode(Number, json));
 
     [Fact]
     public void Json_never_shares_a_column_with_plain_strings() => Assert.Equal(
