@@ -114,6 +114,10 @@ internal sealed class ProtobufComparison
         {
             Add("REQUIRED_FIELD_ADDED", message, read, labels);
         }
+        else if (written.IsRepeated && !read.IsRepeated)
+        {
+            Add("FIELD_NO_LONGER_REPEATED", message, read, $"{labels}, which would lose values");
+        }
     }
 
     private void CompareOneofs(ProtoMessage reader, ProtoMessage writer)
