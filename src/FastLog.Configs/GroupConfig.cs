@@ -78,6 +78,7 @@ public static class GroupConfig
         {
             MayRenew = (bool)Value(broker, overrides, "share.renew.acknowledge.enable"),
             DeadLetterQueue = queue,
+            HasOwnIsolation = overrides.ContainsKey("share.isolation.level"),
             Patient = PatientRetriesOf(broker, overrides),
         };
     }

@@ -31,6 +31,9 @@ public sealed record ShareGroupSettings(
     /// <summary>Kafka's rules for the dead letter topic; null where FastLog's key names it.</summary>
     public DeadLetterQueue? DeadLetterQueue { get; init; }
 
+    /// <summary>Whether the group has set <c>share.isolation.level</c>, so that its members have no say.</summary>
+    internal bool HasOwnIsolation { get; init; }
+
     /// <summary>What holds for the records of patient members instead.</summary>
     internal PatientRetries Patient { get; init; } = PatientRetries.Default;
 }

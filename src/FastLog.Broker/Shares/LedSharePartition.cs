@@ -28,6 +28,7 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
     private readonly Action<LedSharePartition> _onClosed;
     private readonly ITimer _timer;
     private readonly List<WaitingFetch> _fetches = [];
+    private readonly HashSet<string> _membersPreferringCommitted = [];
     private SharePartition? _state;
     private ShareGroupSettings _settings;
     private MetadataImage _image;
@@ -60,8 +61,11 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
 
     private long NowMs => _context.Clock.NowMs;
 
+    // All members work off one position in the log, so what one of them prefers holds for the others too.
     private ReadIsolation Isolation =>
-        _settings.IsReadCommitted ? ReadIsolation.ReadCommitted : ReadIsolation.ReadUncommitted;
+        _settings.IsReadCommitted || (!_settings.HasOwnIsolation && _membersPreferringCommitted.Count > 0)
+            ? ReadIsolation.ReadCommitted
+            : ReadIsolation.ReadUncommitted;
 
     private long LogEndOffset => _partition.EndOffsetFor(Isolation);
 
@@ -89,6 +93,7 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
     {
         lock (_gate)
         {
+            NotePreference(session.MemberId, session.PrefersCommitted && !session.IsClosed);
             // What a closed session took now, nobody would release.
             if (Current() is not { } state || session.IsClosed || !state.CanAcquire(LogEndOffset))
             {
@@ -143,6 +148,7 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
     {
         lock (_gate)
         {
+            NotePreference(memberId, prefersCommitted: false);
             if (isOrderly && !FeatureLevels.UsesKafkaShareRecords(_context.Node.Image))
             {
                 Current()?.TakeBack(memberId, NowMs);
@@ -229,15 +235,31 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
             {
                 _settings = settings;
                 _state.Follow(Rules);
-                DropReader();
-                _partition.RemoveWaiter(this);
-                _isWatchingLog = _isWatchingStore = false;
+                ForgetLog();
             }
         }
 
         _state.Expire(NowMs);
         _state.SkipTo(_partition.LogStartOffset);
         return _state;
+    }
+
+    private void NotePreference(string memberId, bool prefersCommitted)
+    {
+        var before = Isolation;
+        _ = prefersCommitted ? _membersPreferringCommitted.Add(memberId) : _membersPreferringCommitted.Remove(memberId);
+        if (Isolation != before)
+        {
+            ForgetLog();
+        }
+    }
+
+    /// <summary>Drops what was read and awaited under an isolation level that may no longer hold.</summary>
+    private void ForgetLog()
+    {
+        DropReader();
+        _partition.RemoveWaiter(this);
+        _isWatchingLog = _isWatchingStore = false;
     }
 
     /// <summary>Starts whatever the state asks for. Every change ends with this.</summary>

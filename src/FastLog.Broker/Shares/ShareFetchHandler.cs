@@ -56,6 +56,7 @@ internal sealed class ShareFetchHandler(ShareService shares, LeaderHints hints, 
         }
         else
         {
+            session.PrefersCommitted = request.PrefersCommitted;
             context.Response.MarkWaiting();
             _ = AnswerAsync(context, request, session, partitions);
         }

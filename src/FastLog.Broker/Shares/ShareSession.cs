@@ -30,6 +30,9 @@ internal sealed class ShareSession(string groupId, string memberId)
     /// <summary>The most partitions that its client has taken room for.</summary>
     public int AdmittedCount { get; set; }
 
+    /// <summary>Whether its last fetch asked for read_committed as the group's default.</summary>
+    public bool PrefersCommitted { get; set; }
+
     public Task Closed => _closed.Task;
 
     public bool IsClosed => Closed.IsCompleted;

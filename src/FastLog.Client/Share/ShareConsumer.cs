@@ -18,7 +18,8 @@ namespace FastLog.Client.Share;
 /// Nothing is accepted implicitly: a record without an acknowledgement is delivered again when its lock runs out or the
 /// consumer closes. One poll may run at a time; any thread may acknowledge, commit and renew. Brokers that are away and
 /// topics that do not exist yet are waited for. FastLog retries a record that this consumer releases for ten minutes,
-/// unless the group has a delivery limit or a backoff of its own.
+/// unless the group has a delivery limit or a backoff of its own. It skips aborted records, unless the group has set
+/// share.isolation.level.
 /// </remarks>
 public sealed class ShareConsumer : IAsyncDisposable
 {

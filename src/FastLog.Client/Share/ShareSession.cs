@@ -64,6 +64,7 @@ internal sealed class ShareSession(int nodeId, string memberId, ClusterClient cl
                 ShareAcquireMode =
                     _connection.Supports(ApiKey.ShareFetch, FirstVersionWithRecordLimit) ? RecordLimitMode : default,
                 IsPatient = true,
+                PrefersCommitted = true,
             };
             request.AddPartitions(partitions, sent);
             if (_partitions != partitions)

@@ -37,7 +37,8 @@ internal static class GroupLevelKeys
             "Heartbeat interval of the members of a share group.").Used()
             .DefaultsTo("group.share.heartbeat.interval.ms"),
         TextKey("share.isolation.level", "read_uncommitted", OneOf("read_committed", "read_uncommitted"), Medium,
-            ClusterWide, "Whether a share group receives the records of open and aborted transactions.").Used(),
+            ClusterWide, "Whether a share group receives the records of open and aborted transactions. Unless it is "
+            + "set, FastLog's own workers get read_committed.").Used(),
         IntKey("share.partition.max.record.locks", "2000", Between(1, 100000), Medium, ClusterWide,
             "Maximum number of delivered but unfinished records per partition of a share group.").Used()
             .DefaultsTo("group.share.partition.max.record.locks"),

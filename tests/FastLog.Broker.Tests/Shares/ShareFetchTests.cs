@@ -238,6 +238,31 @@ public sealed class ShareFetchTests : QueueTests
     }
 
     [Fact]
+    public void A_member_that_prefers_committed_records_decides_only_while_its_session_is_open()
+    {
+        var producer = new TransactionalClient(Client, "id");
+        producer.Init();
+        Assert.Equal(ErrorCode.None, producer.Produce(Client, "jobs", "aborted", version: 12));
+        Assert.Equal(ErrorCode.None, producer.End(false, version: 5));
+        Produce("a");
+        Assert.Equal(ErrorCode.None, producer.Produce(Client, "jobs", "open", version: 12));
+        var ours = NewWorker();
+        var request = ours.FetchRequest(waitMs: int.MaxValue);
+        request.PrefersCommitted = true;
+
+        var response = ours.Client.Send(request, 2);
+        Assert.Equal("a1", Worker.Show(response));
+        // The abort's marker may lie before or behind that record.
+        ours.Say(response.Responses[0].Partitions[0].AcquiredRecords[0].FirstOffset, Accept);
+        var other = NewWorker();
+        Assert.Equal("", Worker.Show(other.Poll()));
+        other.BeginFetch();
+        ours.Dispose();
+
+        Assert.Equal("open1", other.EndFetch());
+    }
+
+    [Fact]
     public void Deleted_records_are_skipped()
     {
         Produce("a", "b", "c");

@@ -209,10 +209,14 @@ public sealed class ShareConsumerTests : IAsyncLifetime
         Assert.Equal("a1", Show([await worker.RecordsAsync(Wait.Timeout()).FirstAsync()]));
     }
 
-    [Fact]
-    public async Task A_group_that_reads_committed_gets_past_aborted_records_and_markers()
+    [Theory]
+    [InlineData(null, "a1 b1")]
+    [InlineData("read_committed", "a1 b1")]
+    [InlineData("read_uncommitted", "a1 aborted1 b1")]
+    public async Task A_worker_gets_past_markers_and_aborted_records_unless_its_group_wants_those(
+        string? level, string expected)
     {
-        await ConfigureAsync("share.isolation.level", "read_committed");
+        await (level is null ? Task.CompletedTask : ConfigureAsync("share.isolation.level", level));
         await using var producer = new Producer(new() { BootstrapServers = Servers, TransactionalId = "t" });
         await producer.InitTransactionsAsync();
         foreach (var value in (string[])["a", "aborted", "b"])
@@ -223,10 +227,10 @@ public sealed class ShareConsumerTests : IAsyncLifetime
         }
 
         await using var worker = Join();
-        var held = await TakeAsync(worker, 2);
+        var held = await TakeAsync(worker, expected.Split(' ').Length);
         held.ForEach(record => record.Acknowledge());
 
-        Assert.Equal("a1 b1", Show(held));
+        Assert.Equal(expected, Show(held));
         await Wait.UntilAsync(async () =>
         {
             Assert.Empty(await worker.PollAsync(TimeSpan.Zero));
