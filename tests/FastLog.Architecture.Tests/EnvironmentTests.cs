@@ -21,7 +21,7 @@ public sealed class EnvironmentTests
         // The real disk, network and object stores, which a simulation replaces.
         "Storage/Disk/Posix", "Storage/Disk/Portable/", "Tiering/Stores/DirectoryStore", "Tiering/Stores/RetryingStore",
         "Network/Transport/TcpNetwork", "Network/Serving/BoundSockets", "Network/Serving/ReservedPorts",
-        "Tiering/Stores/PoolSocketStream",
+        "Tiering/Stores/PoolSocketStream", "Storage/Disk/ClosedDirectory",
 
         // Only the restore command runs it.
         "Tiering/Restore/StoreSurvey",

@@ -43,7 +43,7 @@ public interface IFileSystem
     /// <summary>Whether a directory of that name exists.</summary>
     bool DirectoryExists(string path);
 
-    /// <summary>Makes a directory (and its parents) unless it is there.</summary>
+    /// <summary>Makes a directory (and its parents) unless it is there. Other users cannot enter a new one.</summary>
     void CreateDirectory(string path);
 
     /// <summary>Renames a file or a directory; a file of the new name is replaced.</summary>

@@ -47,7 +47,7 @@ public sealed class PosixFileSystem : IFileSystem, ISyncAllDoubts
     public bool DirectoryExists(string path) => Run("stat", path, () => FileStatus.IsDirectory(path));
 
     /// <inheritdoc/>
-    public void CreateDirectory(string path) => Run("mkdir", path, () => Directory.CreateDirectory(path));
+    public void CreateDirectory(string path) => Run("mkdir", path, () => ClosedDirectory.Create(path));
 
     /// <inheritdoc/>
     public void Rename(string source, string destination)

@@ -50,7 +50,7 @@ public sealed class PortableFileSystem(string asideDirectory, HostFiles host) : 
     public bool DirectoryExists(string path) => Run("stat", path, FileStatus.IsDirectory);
 
     /// <inheritdoc/>
-    public void CreateDirectory(string path) => Run("mkdir", path, Directory.CreateDirectory);
+    public void CreateDirectory(string path) => Run("mkdir", path, ClosedDirectory.Create);
 
     /// <inheritdoc/>
     public void Rename(string source, string destination) => Run("rename", source, from =>
