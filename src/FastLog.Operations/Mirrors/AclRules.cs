@@ -7,20 +7,32 @@ internal sealed record AclDifference(AclBinding Acl, bool IsAtSource)
     : Difference(IsAtSource ? $"the copy lacks the ACL '{Acl}'" : $"the source has revoked the ACL '{Acl}'")
 {
     /// <summary>Whatever takes a right away comes first: new denials, revoked grants, new grants, revoked denials.
+    /// A grant that only changes its form goes after the new one has come, so that no client is refused in between.
     /// </summary>
-    public int Rank => Acl.Permission == AclPermissionType.Deny ? (IsAtSource ? 0 : 3) : (IsAtSource ? 2 : 1);
+    public int Rank => Acl.Permission == AclPermissionType.Deny ? (IsAtSource ? 0 : 4)
+        : IsAtSource ? 2
+        : IsReplaced ? 3 : 1;
+
+    /// <summary>Whether the source still has it, but it is to be narrower or wider here.</summary>
+    public bool IsReplaced { get; init; }
 }
 
 /// <summary>The names of some topics, groups or transactional ids, by the cluster on which they live.</summary>
-internal sealed record Residents(HashSet<string> Here, HashSet<string> AtSource);
+internal sealed record Residents(HashSet<string> Here, HashSet<string> AtSource)
+{
+    /// <summary>Those that this cluster uses for itself. Unlike <see cref="Here"/>, none came by this mirror.</summary>
+    public HashSet<string> Own { get; init; } = [];
+
+    /// <summary>Those that an ACL is limited to if it reaches too far.</summary>
+    public HashSet<string> Copied { get; init; } = [];
+}
 
 /// <summary>Decides who owns an ACL, and compares the ACLs of both sides. It asks nobody.</summary>
 /// <remarks>An ACL belongs to the cluster on which its resources live. Of those that belong to the source, the sync
 /// deletes only the ones that it has noted as the source's.</remarks>
 /// <param name="view">The mirror.</param>
 /// <param name="residents">The resources by their type.</param>
-/// <param name="taken">The topics of this cluster that the mirror does not copy.</param>
-internal sealed class AclRules(MirrorView view, Dictionary<AclResourceType, Residents> residents, HashSet<string> taken)
+internal sealed class AclRules(MirrorView view, Dictionary<AclResourceType, Residents> residents)
 {
     private enum Owner
     {
@@ -38,6 +50,16 @@ internal sealed class AclRules(MirrorView view, Dictionary<AclResourceType, Resi
     public static string? TopicOf(AclBinding acl) =>
         acl.ResourceType == AclResourceType.Topic && NamesOne(acl) ? acl.ResourceName : null;
 
+    /// <summary>Whether an ACL is neither a prefix nor the wildcard.</summary>
+    public static bool NamesOne(AclBinding acl) =>
+        acl.PatternType == AclPatternType.Literal && acl.ResourceName != AclBinding.Wildcard;
+
+    /// <summary>Whether an ACL is about any of some names.</summary>
+    public static bool Covers(AclBinding acl, HashSet<string> names) =>
+        NamesOne(acl) ? names.Contains(acl.ResourceName)
+        : acl.PatternType == AclPatternType.Literal ? names.Count > 0
+        : names.Any(name => name.StartsWith(acl.ResourceName, StringComparison.Ordinal));
+
     /// <summary>Whether an ACL is about applications. Those that administer the source stay there.</summary>
     public static bool Follows(AclBinding acl, Func<string, bool> isFollowed) => TopicOf(acl) is { } topic
         ? isFollowed(topic)
@@ -50,16 +72,17 @@ internal sealed class AclRules(MirrorView view, Dictionary<AclResourceType, Resi
     public (List<Difference> Differences, List<KeyValuePair<string, string?>> Notes) Compare(
         IReadOnlyList<AclBinding> source, IReadOnlyList<AclBinding> here, Func<AclBinding, bool> isFromHere)
     {
-        var (theirs, ours, noted) = (source.ToHashSet(), here.ToHashSet(), MirrorNotes.Acls.Of(view.Mirror));
+        var (ours, noted) = (here.ToHashSet(), MirrorNotes.Acls.Of(view.Mirror));
         var (isReversed, shared) = (view.IsReversed, MirrorNotes.SharedAcls.Of(view.Mirror));
-        List<Difference> differences = [];
+        var (wanted, differences) = new AclScope(view.Settings, residents).Narrow(source, Stays);
+        var (theirs, alike) = (wanted.ToHashSet(), source.ToLookup(WithoutResource));
         var notes = shared.Keys.Except(here.Select(acl => $"{acl}"))
             .Select(gone => MirrorNotes.SharedAcls.Set(gone, null)).ToList();
-        foreach (var acl in source.Union(here).Where(acl => TopicOf(acl) is not { } topic || view.Concerns(topic)))
+        foreach (var acl in wanted.Union(here).Where(acl => TopicOf(acl) is not { } topic || view.Concerns(topic)))
         {
             var (owner, route) = (OwnerOf(acl), noted.GetValueOrDefault($"{acl}"));
             var isRevoked = !theirs.Contains(acl) && (route is not null || view.Copies.WasSwitched(acl));
-            var isNew = !ours.Contains(acl) && !isFromHere(acl) && !GrantsOnTakenTopic(acl);
+            var isNew = !ours.Contains(acl) && !isFromHere(acl);
             var (concernsSource, wasShared) = (owner is Owner.Source or Owner.Both, shared.ContainsKey($"{acl}"));
             if (owner == Owner.Here && route is not null)
             {
@@ -73,7 +96,8 @@ internal sealed class AclRules(MirrorView view, Dictionary<AclResourceType, Resi
             }
             else if (owner == Owner.Source && (isRevoked || isNew))
             {
-                differences.Add(new AclDifference(acl, isNew));
+                var isReplaced = isRevoked && alike[WithoutResource(acl)].Any(one => AclScope.Includes(one, acl));
+                differences.Add(new AclDifference(acl, isNew) { IsReplaced = isReplaced });
             }
             else if (concernsSource && !theirs.Contains(acl) && (wasShared || (isReversed && owner == Owner.Source)))
             {
@@ -95,19 +119,14 @@ internal sealed class AclRules(MirrorView view, Dictionary<AclResourceType, Resi
         }
 
         return (differences, notes);
+
+        // The mirror narrows only what it has brought, and only until a switch makes applications here depend on it.
+        bool Stays(AclBinding acl) => isFromHere(acl) || (ours.Contains(acl)
+            && (!noted.ContainsKey($"{acl}") || isReversed || OwnerOf(acl) is Owner.Here or Owner.Both));
     }
 
-    private static bool NamesOne(AclBinding acl) =>
-        acl.PatternType == AclPatternType.Literal && acl.ResourceName != AclBinding.Wildcard;
-
-    private static bool Covers(AclBinding acl, HashSet<string> names) =>
-        NamesOne(acl) ? names.Contains(acl.ResourceName)
-        : acl.PatternType == AclPatternType.Literal ? names.Count > 0
-        : names.Any(name => name.StartsWith(acl.ResourceName, StringComparison.Ordinal));
-
-    // The source's users get no rights on a topic that only has the same name. Denials follow, because wildcards do.
-    private bool GrantsOnTakenTopic(AclBinding acl) =>
-        acl.Permission == AclPermissionType.Allow && TopicOf(acl) is { } topic && taken.Contains(topic);
+    private static AclBinding WithoutResource(AclBinding acl) =>
+        acl with { ResourceName = "", PatternType = AclPatternType.Literal };
 
     private Owner OwnerOf(AclBinding acl)
     {

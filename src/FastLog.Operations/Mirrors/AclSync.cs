@@ -49,11 +49,9 @@ internal sealed class AclSync(MirrorLink link, Func<string, bool> isCopying)
             : await SourceCopies.ReadAsync(link, cancellationToken).ConfigureAwait(false);
         SourceCopies[] looks = [_copiesBefore, view.Copies, after];
         _copiesBefore = after;
-        var mayBeTaken = source.Except(here).Any(acl => !AclRules.Follows(acl, copied.Contains));
-        var topics = mayBeTaken ? await link.Here.ListTopicsAsync(cancellationToken).ConfigureAwait(false) : [];
         var (residents, unread) = await FindResidentsAsync(view, copied, [.. source, .. here], cancellationToken)
             .ConfigureAwait(false);
-        var (differences, notes) = new AclRules(view, residents, [.. topics.Select(one => one.Name).Except(copied)])
+        var (differences, notes) = new AclRules(view, residents)
             .Compare(source, here, acl => looks.Any(copies => copies.IsFromHere(acl)));
         differences.AddRange(unread);
         return new Comparison(differences, ApplyAsync);
@@ -102,43 +100,53 @@ internal sealed class AclSync(MirrorLink link, Func<string, bool> isCopying)
             return ([], []);
         }
 
-        // What the old source has and does not copy back has never moved. The mirrors are listed after these topics,
-        // or a copy that is created in between would seem to be one of them.
-        var all = view.IsReversed ? await link.Here.ListTopicsAsync(cancellationToken).ConfigureAwait(false) : [];
+        // The mirrors are listed last, or a copy that is created in between would seem to be this cluster's own.
+        var all = await link.Here.ListTopicsAsync(cancellationToken).ConfigureAwait(false);
         var local = await link.Here.ListMirrorsAsync(cancellationToken).ConfigureAwait(false);
-        var stayed = all.Where(topic => !topic.IsInternal).Select(topic => topic.Name).Except(local.Mirrors
-            .Where(mirror => mirror.Name == link.Name).SelectMany(mirror => mirror.Topics, (_, topic) => topic.Name));
+        var mirrored = local.Mirrors.Where(mirror => mirror.Name == link.Name)
+            .SelectMany(mirror => mirror.Topics, (_, topic) => topic.Name).Union(copied).ToHashSet();
+        var others = all.Where(topic => !mirrored.Contains(topic.Name)).ToList();
+
+        // What the old source has and does not copy back has never moved.
+        var stayed = others.Where(topic => view.IsReversed && !topic.IsInternal).Select(topic => topic.Name);
         var switched = local.Mirrors.SelectMany(mirror => MirrorNotes.Switched.Of(mirror).Keys)
             .Concat(local.Topics.Where(topic => !topic.IsCopying).Select(topic => topic.Name)).Except(copied).ToList();
-        var topics = new Residents([.. switched, .. stayed.Concat(view.Copies.TopicsFromHere).Except(copied)], copied);
+        var topics = new Residents([.. switched, .. stayed.Concat(view.Copies.TopicsFromHere).Except(copied)], copied)
+        {
+            Own = [.. others.Select(topic => topic.Name)],
+            Copied = copied,
+        };
 
         var residents = new Dictionary<AclResourceType, Residents> { [AclResourceType.Topic] = topics };
+        var isWhole = new AclScope(view.Settings, residents).IsWholeCluster;
+        var (hasSwitched, hasOwn) = (
+            switched.Count > 0 || (view.IsReversed && topics.Here.Count > 0),
+            !topics.Own.All(InternalTopics.Contains));
         List<Difference> unread = [];
         await AddAsync(
             AclResourceType.TransactionalId,
             "transactional ids",
-            mayLiveHere: switched.Count > 0 || (view.IsReversed && topics.Here.Count > 0),
-            () => FindProducersAsync(view, acls, cancellationToken)).ConfigureAwait(false);
+            isNeeded: hasSwitched || !isWhole,
+            () => FindProducersAsync(view, acls, hasSwitched, hasOwn, cancellationToken)).ConfigureAwait(false);
         await AddAsync(
             AclResourceType.Group,
             "groups",
-            mayLiveHere: topics.Here.Count > 0,
-            () => FindReadersAsync(topics, cancellationToken)).ConfigureAwait(false);
+            isNeeded: topics.Here.Count > 0 || !isWhole,
+            () => FindReadersAsync(topics, acls, cancellationToken)).ConfigureAwait(false);
         return (residents, unread);
 
-        async Task AddAsync(AclResourceType type, string name, bool mayLiveHere, Func<Task<Residents>> find)
+        async Task AddAsync(AclResourceType type, string name, bool isNeeded, Func<Task<Residents>> find)
         {
             try
             {
-                residents[type] = mayLiveHere && acls.Exists(acl => acl.ResourceType == type)
+                residents[type] = isNeeded && acls.Exists(acl => acl.ResourceType == type)
                     ? await find().ConfigureAwait(false)
                     : new([], []);
             }
             catch (KafkaException e)
             {
                 unread.AddRange(Difference.Unread(
-                    $"the ACLs on {name} wait to be mirrored, because this cluster's {name} cannot all be read: "
-                    + e.Message));
+                    $"the ACLs on {name} wait to be mirrored, because the {name} cannot all be read: {e.Message}"));
             }
         }
     }
@@ -146,28 +154,72 @@ internal sealed class AclSync(MirrorLink link, Func<string, bool> isCopying)
     // Transactional ids are not copied, so one that this cluster knows has been used here. On an old source it may have
     // moved since.
     private async Task<Residents> FindProducersAsync(
-        MirrorView view, List<AclBinding> acls, CancellationToken cancellationToken)
+        MirrorView view, List<AclBinding> acls, bool hasSwitched, bool hasOwn, CancellationToken cancellationToken)
     {
         var listed = await link.Here.ListTransactionsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
         var partitions = await InternalTopics
             .PartitionsAsync(link.Here, InternalTopics.TransactionState, cancellationToken).ConfigureAwait(false);
+        if (partitions?.FirstOrDefault(partition => partition.LeaderId < 0) is { } offline)
+        {
+            throw new KafkaException(
+                ErrorCode.CoordinatorNotAvailable, $"{InternalTopics.TransactionState}-{offline.Index} has no leader");
+        }
+
         var here = listed.Select(one => one.TransactionalId).ToHashSet();
-        var named = acls.Where(acl => acl.ResourceType == AclResourceType.TransactionalId);
-        return partitions?.FirstOrDefault(partition => partition.LeaderId < 0) is { } offline
-            ? throw new KafkaException(
-                ErrorCode.CoordinatorNotAvailable, $"{InternalTopics.TransactionState}-{offline.Index} has no leader")
-            : new(here, [.. named.Select(acl => acl.ResourceName).Where(id => view.IsReversed || !here.Contains(id))]);
+        var named = acls.FindAll(acl => acl.ResourceType == AclResourceType.TransactionalId);
+        var there = (hasOwn && here.Count > 0) || !named.TrueForAll(AclRules.NamesOne)
+            ? await ListSourceProducersAsync(cancellationToken).ConfigureAwait(false)
+            : [];
+
+        // An application of the source that has run here with a copied ACL, as in a drill, keeps that ACL.
+        var noted = MirrorNotes.Acls.Of(view.Mirror);
+        var brought = named.FindAll(acl => acl.Permission == AclPermissionType.Allow && noted.ContainsKey($"{acl}"));
+        var moved = here.Intersect(there).Where(id => brought.Exists(acl => AclRules.Covers(acl, [id])));
+        var atSource = named.Select(acl => acl.ResourceName).Where(id => view.IsReversed || !here.Contains(id));
+        return new(hasSwitched ? here : [], [.. atSource])
+        {
+            Own = hasOwn ? [.. here.Except(moved)] : [],
+            Copied = there,
+        };
     }
 
-    private async Task<Residents> FindReadersAsync(Residents topics, CancellationToken cancellationToken)
+    private async Task<HashSet<string>> ListSourceProducersAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var listed = await link.Source.ListTransactionsAsync(cancellationToken: cancellationToken)
+                .ConfigureAwait(false);
+            return [.. listed.Select(one => one.TransactionalId)];
+        }
+        catch (KafkaException e) when (e.ErrorCode == ErrorCode.UnsupportedVersion)
+        {
+            // Kafka before 3.0 cannot list them.
+            return [];
+        }
+    }
+
+    private async Task<Residents> FindReadersAsync(
+        Residents topics, List<AclBinding> acls, CancellationToken cancellationToken)
     {
         var listed = await GroupDirectory.ListAsync(link.Here, cancellationToken).ConfigureAwait(false);
         var (read, problems) = await listed
-            .ReadAsync(listed.Groups, [.. topics.Here, .. topics.AtSource], cancellationToken)
+            .ReadAsync(listed.Groups, [.. topics.Here, .. topics.AtSource, .. topics.Own], cancellationToken)
             .ConfigureAwait(false);
-        return problems is [var problem, ..]
-            ? throw new KafkaException(ErrorCode.CoordinatorNotAvailable, problem)
-            : new(ReadersOf(topics.Here), ReadersOf(topics.AtSource));
+        var there = problems.Count == 0
+            && acls.Exists(acl => acl.ResourceType == AclResourceType.Group && !AclRules.NamesOne(acl))
+            ? await GroupDirectory.ListAsync(link.Source, cancellationToken).ConfigureAwait(false)
+            : null;
+        if (problems.Concat(there?.Gaps ?? []).FirstOrDefault() is { } problem)
+        {
+            throw new KafkaException(ErrorCode.CoordinatorNotAvailable, problem);
+        }
+
+        var ofCopies = ReadersOf(topics.AtSource);
+        return new(ReadersOf(topics.Here), ofCopies)
+        {
+            Own = [.. ReadersOf(topics.Own).Except(ofCopies)],
+            Copied = [.. ofCopies.Where(id => there?.Find(id) is not null)],
+        };
 
         HashSet<string> ReadersOf(HashSet<string> names) =>
             [.. read.Where(group => group.In(names.Contains).Offsets.Count > 0).Select(group => group.Id)];

@@ -18,9 +18,12 @@ internal sealed class ConfigSync(MirrorLink link, Func<string, bool> isCopying)
     public async Task<Comparison> CompareAsync(MirrorView view, CancellationToken cancellationToken)
     {
         List<Difference> differences = [];
+        var copies = new Lazy<Task<Dictionary<string, TopicMetadata>>>(async () =>
+            (await link.Here.ListTopicsAsync(cancellationToken).ConfigureAwait(false)).ToDictionary(one => one.Name));
         foreach (var names in view.Followed.Select(topic => topic.Name).Chunk(TopicsAtOnceMax))
         {
-            differences.AddRange(await CompareAsync(names, view.Settings, cancellationToken).ConfigureAwait(false));
+            differences.AddRange(
+                await CompareAsync(names, view.Settings, copies, cancellationToken).ConfigureAwait(false));
         }
 
         return new Comparison(differences, ApplyAsync);
@@ -41,7 +44,10 @@ internal sealed class ConfigSync(MirrorLink link, Func<string, bool> isCopying)
     }
 
     private async Task<List<Difference>> CompareAsync(
-        string[] names, MirrorSettings settings, CancellationToken cancellationToken)
+        string[] names,
+        MirrorSettings settings,
+        Lazy<Task<Dictionary<string, TopicMetadata>>> copies,
+        CancellationToken cancellationToken)
     {
         var keys = TopicRules.KeysOf(settings);
         var theirs = settings.TopicConfigs
@@ -64,7 +70,12 @@ internal sealed class ConfigSync(MirrorLink link, Func<string, bool> isCopying)
                 ?? await TopicSync.ConfigsAsync(link.Source, topic.Name, cancellationToken).ConfigureAwait(false);
             var here = ours.GetValueOrDefault(topic.Name)
                 ?? await TopicSync.ConfigsAsync(link.Here, topic.Name, cancellationToken).ConfigureAwait(false);
-            found[topic.Index] = TopicRules.CompareConfigs(topic.Name, there, here, settings);
+            var differences = found[topic.Index] = TopicRules.CompareConfigs(topic.Name, there, here, settings);
+            if (TopicRules.HasLowerMinimum(there, here, settings)
+                && (await copies.Value.ConfigureAwait(false)).GetValueOrDefault(topic.Name) is { } copy)
+            {
+                differences.AddRange(TopicRules.RaiseMinimum(copy, there, here));
+            }
         }
     }
 

@@ -10,6 +10,7 @@ public sealed record MirrorSettings
 {
     private const string Note = "settings";
     private const string All = ".*";
+    private const int TopicNameLengthMax = 249;
 
     // What the tools of the source keep for themselves is copied only by a pattern that asks for it.
     private const string OfTools = $"__.*|_confluent.*|{InternalTopics.Tables}";
@@ -64,6 +65,10 @@ public sealed record MirrorSettings
 
     /// <summary>The same, but never a topic that belongs to the source's brokers.</summary>
     public bool Selects(TopicMetadata topic) => !topic.IsInternal && Selects(topic.Name);
+
+    /// <summary>Whether <see cref="Topics"/> chooses whatever follows a prefix. No topic has a question mark in its
+    /// name, so only a pattern with an open end matches a long row of them.</summary>
+    internal bool SelectsEvery(string prefix) => Matches(prefix + new string('?', TopicNameLengthMax), Topics);
 
     /// <summary>Whether a topic is left out only because no pattern was given.</summary>
     internal bool OmitsByDefault(TopicMetadata topic) =>

@@ -87,7 +87,24 @@ internal static class TopicRules
 
     /// <summary>The keys that <see cref="CompareConfigs"/> goes by.</summary>
     public static string[] KeysOf(MirrorSettings settings) =>
-        [.. SourceConfigs.Keys.Append(Tiered).Union(settings.Configs.Keys)];
+        [.. SourceConfigs.Keys.Append(Tiered).Append(MinInSync).Union(settings.Configs.Keys)];
+
+    /// <summary>Whether a copy takes writes with fewer in-sync replicas than its source, though nobody chose that.
+    /// </summary>
+    public static bool HasLowerMinimum(
+        IReadOnlyList<ConfigEntry> source, IReadOnlyList<ConfigEntry> here, MirrorSettings settings) =>
+        !settings.Configs.ContainsKey(MinInSync) && MinimumOf(source) > MinimumOf(here);
+
+    /// <summary>What raises such a copy's minimum as far as its replicas allow. No minimum is ever lowered or removed:
+    /// a higher one was chosen here, or came with the copy's replicas.</summary>
+    public static List<Difference> RaiseMinimum(
+        TopicMetadata copy, IReadOnlyList<ConfigEntry> source, IReadOnlyList<ConfigEntry> here)
+    {
+        var (count, now) = (Math.Min(MinimumOf(source), ReplicasOf(copy)), MinimumOf(here));
+        return count > now
+            ? [new ConfigDifference(copy.Name, new(MinInSync, ConfigChangeKind.Set, $"{count}"), $"{now}")]
+            : [];
+    }
 
     /// <summary>Whether the source has become compacted, which its tiered copy cannot.</summary>
     public static bool CannotCompact(Dictionary<string, string> wanted, IReadOnlyList<ConfigEntry> here) =>
@@ -105,11 +122,9 @@ internal static class TopicRules
     public static NewMirroredTopic CopyOf(
         TopicMetadata topic, IReadOnlyList<ConfigEntry> source, MirrorSettings settings, int brokersCount)
     {
-        // A partition that is being moved has more replicas for a while.
-        var replicasCount = settings.ReplicationFactor
-            ?? (short)Math.Clamp(topic.Partitions.Min(partition => partition.Replicas.Count), 1, brokersCount);
+        var replicasCount = settings.ReplicationFactor ?? (short)Math.Clamp(ReplicasOf(topic), 1, brokersCount);
         var configs = FirstConfigs(topic.Name, source, settings);
-        if (NumberOf(ValueOf(source, MinInSync)) is > 1 and var count && count < replicasCount)
+        if (Math.Min(MinimumOf(source), replicasCount) is > 1 and var count)
         {
             configs.TryAdd(MinInSync, $"{count}");
         }
@@ -173,6 +188,11 @@ internal static class TopicRules
 
     public static long? NumberOf(string? text) =>
         long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    private static long MinimumOf(IReadOnlyList<ConfigEntry> configs) => NumberOf(ValueOf(configs, MinInSync)) ?? 1;
+
+    // A partition that is being moved has more replicas for a while.
+    private static int ReplicasOf(TopicMetadata topic) => topic.Partitions.Min(partition => partition.Replicas.Count);
 
     // Copying it unasked would bring back the records that its owner has deleted, and make the name read-only.
     private static string Deleted(string topic) =>
