@@ -79,6 +79,7 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
             new MetadataUsers(() => node.Image, config.DelegationTokens.Secret, time),
             loggers.CreateLogger<Logins>(),
             time);
+        node.Metadata.Published += delta => _logins.Connections.Follow(new SecurityChange(delta));
         node.FindKeyProblems = _logins.FindKeyProblems;
         var warnings = new LimitWarnings(loggers.CreateLogger<LimitWarnings>(), time);
         var controller = new ControllerService(node, this, _authorizer, _levels, channels, _logins, warnings, time);
@@ -178,7 +179,11 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
     /// <summary>Looks whether somebody may read what is told of the cluster beside Kafka's protocol, by his name (null for
     /// none), password and address. Null when everybody may.</summary>
     public Func<string?, string, IPAddress, Task<ReadingRight>>? FindReadingRight =>
-        _config.AreMetricsOpen ? null : new ClusterReaders(_authorizer, _logins, () => _node.Config, _time).CheckAsync;
+        Readers is { } readers ? (name, password, address) => readers.CheckAsync(name, password, null, address) : null;
+
+    /// <summary>The same for readers who may show a certificate.</summary>
+    internal ClusterReaders? Readers =>
+        _config.AreMetricsOpen ? null : new ClusterReaders(_authorizer, _logins, () => _node.Config, _time);
 
     /// <summary>
     /// Takes over from another configuration what may change at run time: see <see cref="ClusterNode.ReloadAsync"/>.

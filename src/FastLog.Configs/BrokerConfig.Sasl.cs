@@ -1,5 +1,7 @@
+using System.Net;
 using FastLog.Security;
 using FastLog.Security.Authentication;
+using FastLog.Security.Tls;
 
 namespace FastLog.Configs;
 
@@ -17,6 +19,24 @@ public sealed partial record BrokerConfig
 
     /// <summary>The console's single sign-on; null when it is off.</summary>
     internal SignOnConfig? SignOn { get; init; }
+
+    /// <summary>Whether the listeners ask clients who they are, by a login or by a certificate.</summary>
+    /// <remarks>Certificates that only other nodes show hide nothing while a listener serves the whole network without
+    /// any. They do if clients share the listener of the nodes.</remarks>
+    internal bool IdentifiesClients
+    {
+        get
+        {
+            var asks = Listeners.ToLookup(listener =>
+                ListenerTls.GetValueOrDefault(listener.Name) is { ClientCertificates: not ClientCertificates.None });
+            var servesEverybody = asks[false].Any(listener => !IsLoopback(listener.Host));
+            return HasLogins
+                || asks[true].Any(listener => !(servesEverybody && ListenerTls[listener.Name].IsBetweenNodes));
+        }
+    }
+
+    private static bool IsLoopback(string host) =>
+        host == "localhost" || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));
 }
 
 /// <summary>Delegation tokens (KIP-48); times in milliseconds.</summary>

@@ -56,7 +56,7 @@ public sealed partial record BrokerConfig
     public required bool LogsJson { get; init; }
 
     /// <summary>Whether everybody who reaches the port may read metrics and health.</summary>
-    public bool AreMetricsOpen => AreMetricsAnonymous || !(HasLogins || Authorization.IsEnabled);
+    public bool AreMetricsOpen => AreMetricsAnonymous || !(IdentifiesClients || Authorization.IsEnabled);
 
     /// <summary><c>log.dirs</c>, or else <c>log.dir</c>: at least one, none twice.</summary>
     public required IReadOnlyList<string> LogDirs { get; init; }

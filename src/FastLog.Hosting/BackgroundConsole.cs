@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography.X509Certificates;
 using FastLog.Broker;
 using FastLog.Broker.Authorization;
 using FastLog.Cluster.Health;
@@ -111,12 +112,12 @@ internal sealed class BackgroundConsole : IAsyncDisposable
     private static HealthRow RowOf(HealthCheck check) =>
         new(check.Name, $"{check.Status}", check.Reason, check.Advice, check.CausedBy, check.Subject);
 
-    private static Func<HttpReader, Task<HttpAccess>>? GuardOf(BrokerServer server)
+    private static Func<HttpReader, X509Certificate2?, Task<HttpAccess>>? GuardOf(BrokerServer server)
     {
-        return server.FindReadingRight is { } find ? CheckAsync : null;
+        return server.Readers is { } readers ? CheckAsync : null;
 
-        async Task<HttpAccess> CheckAsync(HttpReader reader) =>
-            await find(reader.Name, reader.Password, reader.Address).ConfigureAwait(false) switch
+        async Task<HttpAccess> CheckAsync(HttpReader who, X509Certificate2? certificate) =>
+            await readers.CheckAsync(who.Name, who.Password, certificate, who.Address).ConfigureAwait(false) switch
             {
                 ReadingRight.Allowed => HttpAccess.Allowed,
                 ReadingRight.Unknown => HttpAccess.Unknown,

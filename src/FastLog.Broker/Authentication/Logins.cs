@@ -23,6 +23,9 @@ internal sealed class Logins(Func<BrokerConfig> config, MetadataUsers users, ILo
     /// <summary>Whom the metadata knows.</summary>
     public MetadataUsers Users => users;
 
+    /// <summary>The connections that end with their users or tokens.</summary>
+    public LoggedInConnections Connections { get; } = new(config, users, time);
+
     /// <summary>The listener whose keys and rules the console and the registry use; null without single sign-on.
     /// </summary>
     public SaslListener? SignOn => config().SignOn is { } signOn ? Find(signOn.Listener.Name) : null;

@@ -13,7 +13,8 @@ internal static class SaslReplies
     public static async ValueTask SettleAsync(Connection connection, SaslGate gate, SaslAnswer answer)
     {
         var state = (ConnectionState)connection.State!;
-        if (answer.Error == ErrorCode.None && gate.Principal is { } principal)
+        if (answer.Error == ErrorCode.None && gate.Principal is { } principal
+            && (gate.Credential is not { } credential || state.LoggedIn!.TryAdd(connection, credential)))
         {
             state.Principal = principal;
             connection.EndLogin();

@@ -26,8 +26,8 @@ public enum ReadingRight
 }
 
 /// <summary>
-/// Those who read over HTTP: the users of PLAIN and SCRAM with their passwords, if they may describe the cluster.
-/// Where no listener asks for a login, whoever gives no name is <c>User:ANONYMOUS</c>.
+/// Those who read over HTTP: the users of PLAIN and SCRAM with their passwords, and clients with certificates, if they
+/// may describe the cluster. Where no listener asks for either, whoever gives no name is <c>User:ANONYMOUS</c>.
 /// </summary>
 /// <param name="authorizer">Knows who may do what; null when every user may read.</param>
 /// <param name="logins">Knows the users of SCRAM.</param>
@@ -45,7 +45,7 @@ internal sealed class ClusterReaders(
     public bool AcceptsTokens => config().SignOn is not null;
 
     // ANONYMOUS often has rights for the sake of a listener between nodes, which others cannot reach.
-    private KafkaPrincipal? Anonymous => config().HasLogins ? null : KafkaPrincipal.Anonymous;
+    private KafkaPrincipal? Anonymous => config().IdentifiesClients ? null : KafkaPrincipal.Anonymous;
 
     private IEnumerable<PlainUsers> PlainUsers =>
         config().SaslListeners.Values.SelectMany(listener => listener.Mechanisms).Select(mechanism => mechanism.Users);
@@ -53,10 +53,14 @@ internal sealed class ClusterReaders(
     /// <summary>Looks whether somebody may read. A wrong password is answered late.</summary>
     /// <param name="name">His name; null when he gives none.</param>
     /// <param name="password">His password.</param>
+    /// <param name="certificate">What he has shown to an HTTPS address; it counts if he gives no name.</param>
     /// <param name="address">Where he is.</param>
-    public async Task<ReadingRight> CheckAsync(string? name, string password, IPAddress address)
+    public async Task<ReadingRight> CheckAsync(
+        string? name, string password, X509Certificate2? certificate, IPAddress address)
     {
-        var principal = name is null ? Anonymous
+        var isNamed = name is not null || certificate is not null;
+        var principal = !isNamed ? Anonymous
+            : name is null ? PrincipalOf(certificate!, HttpEndPoint.ListenerName)
             : await CheckPasswordAsync(name, password).ConfigureAwait(false) is null ? null
             : KafkaPrincipal.User(name);
         if (principal is null)
@@ -67,9 +71,9 @@ internal sealed class ClusterReaders(
         var who = new Requester(principal, ClientHost.Of(address));
         // Who gave no name may still give one.
         return authorizer is null || authorizer.Has(
-            who, Describing, AclBinding.ClusterName, ApiKey.DescribeCluster, isAsked: name is not null)
+            who, Describing, AclBinding.ClusterName, ApiKey.DescribeCluster, isAsked: isNamed)
             ? ReadingRight.Allowed
-            : name is null ? ReadingRight.Unknown : ReadingRight.Forbidden;
+            : isNamed ? ReadingRight.Forbidden : ReadingRight.Unknown;
     }
 
     /// <summary>Finds out who asks on an HTTP listener: by his password, or else by his certificate.</summary>
@@ -112,7 +116,7 @@ internal sealed class ClusterReaders(
         byte[]? secret = null;
         if (name is null && certificate is not null)
         {
-            principal = tls[listenerName].PrincipalMappingRules.PrincipalOf(certificate);
+            principal = PrincipalOf(certificate, listenerName);
         }
         else if (name is not null && (config().HasLogins || authorizer is not null))
         {
@@ -130,6 +134,9 @@ internal sealed class ClusterReaders(
             ? null
             : new HttpUser(new Requester(principal, ClientHost.Of(address)), authorizer) { Secret = secret ?? [] };
     }
+
+    private KafkaPrincipal? PrincipalOf(X509Certificate2 certificate, string listenerName) =>
+        config().ListenerTls[listenerName].PrincipalMappingRules.PrincipalOf(certificate);
 
     /// <returns>What is stored of the password, or null if it is wrong.</returns>
     private Task<byte[]?> CheckPasswordAsync(string name, string password)

@@ -1,3 +1,4 @@
+using FastLog.Broker.Authentication;
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Delayed;
 using FastLog.Broker.Memory;
@@ -67,6 +68,10 @@ internal sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princ
 
     /// <summary>Where the client stands on the way to its login; null on a listener without SASL.</summary>
     public SaslGate? Gate { get; init; }
+
+    /// <summary>Closes it when its user or token is deleted; null on a listener without SASL. All connections share it.
+    /// </summary>
+    public LoggedInConnections? LoggedIn { get; init; }
 
     /// <summary>The strings that were decoded on this connection: one that comes again, as topic names do, is not
     /// allocated again.</summary>

@@ -80,6 +80,7 @@ public sealed class RequestDispatcher : IRequestProcessor
         connection.State = new ConnectionState(Errors, Principals.Build(connection), _access)
         {
             Gate = listener is null ? null : new SaslGate(() => Logins!.Find(connection.ListenerName) ?? listener),
+            LoggedIn = listener is null ? null : Logins!.Connections,
             Quotas = Quotas,
             Traffic = Traffic,
             Racks = Racks,
@@ -97,8 +98,12 @@ public sealed class RequestDispatcher : IRequestProcessor
         ((ConnectionState)connection.State!).OnPassCompleted(connection);
 
     /// <inheritdoc/>
-    public void OnDisconnected(Connection connection) =>
-        (connection.State as ConnectionState)?.OnDisconnected?.Invoke(connection);
+    public void OnDisconnected(Connection connection)
+    {
+        var state = connection.State as ConnectionState;
+        state?.LoggedIn?.Remove(connection);
+        state?.OnDisconnected?.Invoke(connection);
+    }
 
     /// <inheritdoc/>
     public RequestStream? StreamOf(in ReadOnlySequence<byte> frame)

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -9,8 +8,6 @@ namespace FastLog.Client;
 /// <content>Users with their passwords.</content>
 public sealed partial class AdminClient
 {
-    private const int SaltBytes = 16;
-
     /// <summary>The users who have a password for SCRAM, in the order of their names.</summary>
     /// <exception cref="KafkaException">ClusterAuthorizationFailed, ...</exception>
     public Task<IReadOnlyList<UserDescription>> DescribeUsersAsync(CancellationToken cancellationToken = default) =>
@@ -52,7 +49,7 @@ public sealed partial class AdminClient
         foreach (var mechanism in mechanisms.Select(Find).Distinct())
         {
             var upsertion = request.Upsertions.Add();
-            var salt = RandomNumberGenerator.GetBytes(SaltBytes);
+            var salt = ScramSalt.Draw();
             (upsertion.Name, upsertion.Mechanism, upsertion.Iterations) = (name, mechanism.Code, iterations);
             (upsertion.Salt, upsertion.SaltedPassword) = (salt, mechanism.Salt(password, salt, iterations));
         }
@@ -60,7 +57,8 @@ public sealed partial class AdminClient
         return AlterMechanismsAsync(name, request, cancellationToken);
     }
 
-    /// <summary>Takes a user's password away; who has no other left cannot log in any more.</summary>
+    /// <summary>Takes a user's password away. FastLog closes the connections that logged in with it. A user who has no
+    /// other password left cannot log in any more, and loses his delegation tokens.</summary>
     /// <param name="name">The user's name.</param>
     /// <param name="mechanisms">SCRAM-SHA-256, SCRAM-SHA-512 or both.</param>
     /// <param name="cancellationToken">Gives up.</param>

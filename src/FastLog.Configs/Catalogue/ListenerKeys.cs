@@ -50,8 +50,8 @@ internal static class ListenerKeys
         LongKey("http.console.oidc.session.max.ms", "43200000", AtLeast(1), Low, ReadOnly,
             "FastLog's own: how long a single sign-on lasts at most.").Used(),
         BooleanKey("http.metrics.anonymous", "false", Medium, ReadOnly,
-            "FastLog's own: whether anyone may read /metrics and the reasons in /health even when SASL or ACLs are "
-            + "enabled. They contain topic and group names.").Used(),
+            "FastLog's own: whether anyone may read /metrics and the reasons in /health even when SASL, client "
+            + "certificates or ACLs are enabled. They contain topic and group names.").Used(),
         TextKey("schema.registry.listeners", "", Any, Medium, ReadOnly,
             "FastLog's own: addresses of the schema registry, as http://host:port or https://host:port, separated by "
             + "commas; empty for none. With https it uses the ssl keys, and those of listener.name.registry first.")

@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using FastLog.Http;
 using FastLog.WebConsole.Collecting;
@@ -17,7 +18,7 @@ namespace FastLog.WebConsole.Http;
 /// know.</param>
 /// <param name="logger">Logs the metrics that cannot be written.</param>
 internal sealed class ConsoleApplication(
-    MetricsCollector collector, Func<HttpReader, Task<HttpAccess>>? guard, ILogger logger)
+    MetricsCollector collector, Func<HttpReader, X509Certificate2?, Task<HttpAccess>>? guard, ILogger logger)
     : IHttpApplication<IFeatureCollection>
 {
     private const string Health = "/healthz";
@@ -72,19 +73,18 @@ internal sealed class ConsoleApplication(
 
         if (Probes is not null && HealthEndpoint.Serves(http.Request))
         {
-            var withDetails = !isForeign && (guard is null
-                || await guard(BasicAuthentication.Read(context)).ConfigureAwait(false) == HttpAccess.Allowed);
+            var withDetails = !isForeign && await FindAccessAsync(context).ConfigureAwait(false) == HttpAccess.Allowed;
             await Probes.AnswerAsync(http, withDetails).ConfigureAwait(false);
             return;
         }
 
-        if (guard is null || context.GetRequiredFeature<IHttpRequestFeature>().Path == Health)
+        if (context.GetRequiredFeature<IHttpRequestFeature>().Path == Health)
         {
             await ServeAsync(context).ConfigureAwait(false);
             return;
         }
 
-        HttpAccess access = await guard(BasicAuthentication.Read(context)).ConfigureAwait(false);
+        HttpAccess access = await FindAccessAsync(context).ConfigureAwait(false);
         if (access == HttpAccess.Unknown)
         {
             context.GetRequiredFeature<IHttpResponseFeature>().Headers.WWWAuthenticate = BasicAuthentication.Challenge;
@@ -96,10 +96,15 @@ internal sealed class ConsoleApplication(
             HttpAccess.Unknown => AnswerAsync(
                 context,
                 StatusCodes.Status401Unauthorized,
-                "a name and a password are needed, unless http.metrics.anonymous is true\n"),
+                "a name and a password are needed, or a client certificate on an https address with "
+                + "listener.name.http.ssl.client.auth=requested, unless http.metrics.anonymous is true\n"),
             _ => AnswerAsync(context, StatusCodes.Status403Forbidden, "this user may not describe the cluster\n"),
         }).ConfigureAwait(false);
     }
+
+    private Task<HttpAccess> FindAccessAsync(IFeatureCollection context) =>
+        guard?.Invoke(BasicAuthentication.Read(context), context.Get<ITlsConnectionFeature>()?.ClientCertificate)
+        ?? Task.FromResult(HttpAccess.Allowed);
 
     private Task ServeAsync(IFeatureCollection context)
     {

@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using FastLog.Http;
 using FastLog.WebConsole.Collecting;
 using FastLog.WebConsole.Health;
@@ -45,15 +46,17 @@ public sealed class HttpConsole : IAsyncDisposable
         Func<HttpReader, Task<HttpAccess>>? guard = null,
         ConsoleNode? node = null,
         HealthEndpoint? probes = null) =>
-        StartWithCatalogAsync(sockets, scope, logger, catalog: null, guard, node, probes);
+        StartWithCatalogAsync(
+            sockets, scope, logger, catalog: null, guard is null ? null : (reader, _) => guard(reader), node, probes);
 
-    /// <summary>Like <see cref="StartAsync"/>, with a catalog that answers below <c>/iceberg</c>.</summary>
+    /// <summary>Like <see cref="StartAsync"/>, with a catalog that answers below <c>/iceberg</c>, and a guard that
+    /// sees the client's certificate too.</summary>
     internal static async Task<HttpConsole> StartWithCatalogAsync(
         HttpSockets sockets,
         object scope,
         ILogger logger,
         RequestDelegate? catalog,
-        Func<HttpReader, Task<HttpAccess>>? guard = null,
+        Func<HttpReader, X509Certificate2?, Task<HttpAccess>>? guard = null,
         ConsoleNode? node = null,
         HealthEndpoint? probes = null)
     {

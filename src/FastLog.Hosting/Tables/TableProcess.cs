@@ -71,8 +71,8 @@ internal static class TableProcess
                 $"the tables have no place (expected {IcebergConfig.WarehouseKey} or {RestCatalogConfig.UrlKey})");
         }
 
-        var expectsProtection =
-            config.HasLogins || config.Authorization.IsEnabled || config.HttpListeners.Any(one => one.UsesTls);
+        var expectsProtection = config.IdentifiesClients || config.Authorization.IsEnabled
+            || config.HttpListeners.Any(one => one.UsesTls);
         return expectsProtection && config is { AreHttpListenersGiven: true, HttpListeners.Count: > 0 }
             ? throw new ConfigException(
                 "http.listeners: only a broker serves HTTP with TLS, logins or ACLs (expected an empty value, or a "

@@ -2,6 +2,7 @@ using FastLog.Metadata.Credentials;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Security;
 using FastLog.Security.Authentication.Scram;
 
 namespace FastLog.Metadata.Control;
@@ -10,7 +11,7 @@ namespace FastLog.Metadata.Control;
 public sealed partial class ControllerState
 {
     /// <summary>Gives users passwords, and takes them away. Each user is answered for himself, and all that is asked
-    /// for him is done or nothing.</summary>
+    /// for him is done or nothing. A user who loses his last password loses his delegation tokens too.</summary>
     /// <param name="image">The cluster.</param>
     /// <param name="request">What to change.</param>
     /// <param name="secret">Random bytes, kept if the cluster has no secret yet: see
@@ -31,6 +32,7 @@ public sealed partial class ControllerState
         ];
         var records = new List<MetadataRecord>();
         var outcomes = new List<ScramOutcome>();
+        HashSet<KafkaPrincipal> deleted = [];
         foreach (var ofUser in changes.GroupBy(change => change.Name))
         {
             var refusal = !isSupported
@@ -44,7 +46,18 @@ public sealed partial class ControllerState
             if (refusal is null)
             {
                 records.AddRange(ofUser.Select(change => RecordVersions.Versioned(change.Record)));
+                if (ofUser.All(change => change.Record is RemoveUserScramCredentialRecord)
+                    && ofUser.Count() == new CredentialImage(image.Kept).Of(ofUser.Key).Count())
+                {
+                    deleted.Add(KafkaPrincipal.User(ofUser.Key));
+                }
             }
+        }
+
+        if (deleted.Count > 0)
+        {
+            records.AddRange(
+                TokensIn(image).Where(token => deleted.Contains(token.Owner)).Select(token => Removal(token.Id)));
         }
 
         if (records.Count > 0 && CredentialImage.FindSecret(image) is null)

@@ -15,6 +15,10 @@ internal sealed class CredentialImage(KeptRecords kept)
 
     private const int SaltBytesMax = 64;
 
+    // Derived salts look like those that Kafka's tools and ours draw.
+    private const int UsualSaltBytes = 26;
+    private const string SaltCharacters = "0123456789abcdefghijklmnopqrstuvwxyz";
+
     // The secret is kept as the credential of a user without a name, whom nobody can be, make or delete.
     private const string Nobody = "";
 
@@ -26,6 +30,21 @@ internal sealed class CredentialImage(KeptRecords kept)
 
     /// <summary>All tokens.</summary>
     public IEnumerable<DelegationTokenRecord> Tokens => kept.Tokens;
+
+    /// <summary>The credentials that a change deletes.</summary>
+    /// <remarks>A snapshot does not tell a new password from a user who was deleted and created again. So there every
+    /// credential that differs counts as deleted, and whoever knows the new password logs in again.</remarks>
+    public static IEnumerable<(sbyte Mechanism, string Name)> DeletedIn(MetadataDelta delta) =>
+        from change in delta.ChangesOf<UserScramCredentialRecord>()
+        where change.Before is not null && (change.After is null
+            || (delta.IsFromSnapshot && !change.After.StoredKey.Span.SequenceEqual(change.Before.StoredKey.Span)))
+        select (change.Before!.Mechanism, change.Before.Name);
+
+    /// <summary>The tokens that a change renews, shortens or deletes. A deleted one has expired at 0.</summary>
+    public static IEnumerable<(string Id, long ExpiresAtMs)> TokenExpiriesIn(MetadataDelta delta) =>
+        from change in delta.ChangesOf<DelegationTokenRecord>()
+        where change.Before is not null
+        select (change.Before!.TokenId, change.After?.ExpirationTimestamp ?? 0);
 
     /// <summary>The credential of a user, or null.</summary>
     public ScramCredential? FindUser(ScramMechanism mechanism, string name) =>
@@ -44,7 +63,7 @@ internal sealed class CredentialImage(KeptRecords kept)
         ScramCredential.FromPassword(
             mechanism,
             Convert.ToBase64String(hmac),
-            Derive(hmac, id, SHA256.HashSizeInBytes),
+            ToText(Derive(hmac, id, UsualSaltBytes)),
             ScramMechanism.IterationsMin);
 
     /// <summary>The secret of the cluster, which no client is told; null when it has none yet.</summary>
@@ -63,7 +82,10 @@ internal sealed class CredentialImage(KeptRecords kept)
             .OfType<UserScramCredentialRecord>().MinBy(user => user.Name, StringComparer.Ordinal);
         // A cluster that was formatted with a user has no secret before another one is added.
         var secret = (kept.FindUser(ScramMechanism.Sha512.Code, Nobody) ?? first)?.ServerKey.ToArray() ?? [];
-        var salt = Derive(secret, $"{mechanism.Name} {name}", Math.Min(first?.Salt.Length ?? 16, SaltBytesMax));
+        var saltBytes = Math.Min(first?.Salt.Length ?? UsualSaltBytes, SaltBytesMax);
+        var derived = Derive(secret, $"{mechanism.Name} {name}", saltBytes);
+        // Among the binary salts of earlier releases and of librdkafka, text would show that the name is unknown.
+        var salt = first is null || Ascii.IsValid(first.Salt.Span) ? ToText(derived) : derived;
         var key = Derive(secret, name, mechanism.HashBytes);
         return new ScramCredential(salt, key, key, first?.Iterations ?? ScramMechanism.IterationsMin);
     }
@@ -72,6 +94,9 @@ internal sealed class CredentialImage(KeptRecords kept)
 
     private static ScramCredential ToCredential(UserScramCredentialRecord user) =>
         new(user.Salt, user.StoredKey, user.ServerKey, user.Iterations);
+
+    private static byte[] ToText(byte[] bytes) =>
+        Array.ConvertAll(bytes, one => (byte)SaltCharacters[one % SaltCharacters.Length]);
 
     private static byte[] Derive(byte[] secret, string text, int length) =>
         HMACSHA512.HashData(secret, Encoding.UTF8.GetBytes(text))[..length];

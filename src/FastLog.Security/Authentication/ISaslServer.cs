@@ -53,7 +53,12 @@ public sealed class SaslStep
 /// <summary>Who a client proved to be.</summary>
 /// <param name="Principal">The principal.</param>
 /// <param name="ExpiresAtMs">When what proved it ends, in ms since 1970; null for never.</param>
-public sealed record SaslIdentity(KafkaPrincipal Principal, long? ExpiresAtMs = null);
+public sealed record SaslIdentity(KafkaPrincipal Principal, long? ExpiresAtMs = null)
+{
+    /// <summary>What proved it, if the cluster can take that away; null for OAuth tokens and Kerberos tickets.
+    /// </summary>
+    internal UsedCredential? Credential { get; init; }
+}
 
 /// <summary>A login cannot go on; the message holds no secret.</summary>
 public sealed class SaslException : Exception

@@ -19,7 +19,7 @@ public sealed class PlainServer(PlainUsers users) : ISaslServer
 
         // Nobody may act as somebody else.
         return authorizationId.Length == 0 || authorizationId == name
-            ? SaslStep.Done(new SaslIdentity(KafkaPrincipal.User(name)))
+            ? SaslStep.Done(new SaslIdentity(KafkaPrincipal.User(name)) { Credential = new(name) })
             : SaslStep.Refuse("the client wants to act as another user");
     }
 }

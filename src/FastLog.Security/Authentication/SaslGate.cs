@@ -41,6 +41,9 @@ public sealed class SaslGate(Func<SaslListener> newest)
     /// <summary>The mechanisms that are offered.</summary>
     public IEnumerable<string> Mechanisms => _listener.Options.Mechanisms.Select(mechanism => mechanism.Name);
 
+    /// <summary>What the client has last logged in with, if the cluster can take that away.</summary>
+    internal UsedCredential? Credential { get; private set; }
+
     /// <summary>Ends when a login that failed may be answered (connection.failed.authentication.delay.ms).</summary>
     public Task DelayFailureAsync() => _listener.DelayFailureAsync();
 
@@ -144,7 +147,7 @@ public sealed class SaslGate(Func<SaslListener> newest)
             return Refuse(ErrorCode.SaslAuthenticationFailed, "it re-authenticated as another user");
         }
 
-        Principal = identity.Principal;
+        (Principal, Credential) = (identity.Principal, identity.Credential);
         (_login, ExpectsBareToken) = (null, false);
         var nowMs = _listener.NowMs;
         var lifetimeMs = _mechanism!.SessionMsMax > 0 ? _mechanism.SessionMsMax : long.MaxValue;

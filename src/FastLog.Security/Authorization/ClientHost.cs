@@ -15,6 +15,10 @@ public static class ClientHost
             : new IPAddress(address.GetAddressBytes()).ToString();
     }
 
+    /// <summary>Whether the host in an ACL, which may be a range or the wildcard, stands for a client's host.</summary>
+    internal static bool Matches(string ofAcl, string host) =>
+        ofAcl == AclBinding.Wildcard || Normalize(ofAcl) == host || HostRange.Parse(ofAcl)?.Contains(host) == true;
+
     /// <summary>The host in an ACL, written as <see cref="Of"/> writes it.</summary>
     internal static string Normalize(string host) =>
         host.Contains(':', StringComparison.Ordinal) && !HostRange.IsMeant(host)

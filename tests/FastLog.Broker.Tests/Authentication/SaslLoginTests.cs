@@ -48,17 +48,19 @@ public sealed class SaslLoginTests(SaslBroker broker) : IClassFixture<SaslBroker
     }
 
     [Fact]
-    public async Task Users_change_without_a_restart_and_who_is_logged_in_stays()
+    public async Task Users_change_without_a_restart_and_only_those_who_are_removed_lose_their_connections()
     {
         using var alice = broker.Connect(Alice, SaslMechanism.Plain);
 
+        await broker.ReloadAsync("user_alice=changed user_carol=new");
+        Assert.Single(alice.Send(new MetadataRequest(), 1).Brokers);
         await broker.ReloadAsync("user_carol=new");
 
         broker.Connect(new PlainClient("carol", "new"), SaslMechanism.Plain).Dispose();
         using var late = broker.Connect();
         Assert.Equal(
             ErrorCode.SaslAuthenticationFailed, SaslBroker.LogIn(late, Alice, SaslMechanism.Plain).ErrorCode);
-        Assert.Single(alice.Send(new MetadataRequest(), 1).Brokers);
+        Assert.True(alice.IsClosedByBroker());
         await broker.ReloadAsync("user_alice=secret");
     }
 

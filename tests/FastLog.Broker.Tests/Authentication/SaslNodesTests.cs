@@ -62,6 +62,36 @@ public sealed class SaslNodesTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task A_deleted_user_loses_the_connections_to_every_listener_of_every_node()
+    {
+        using var admin = Connect(1, new PlainClient("node", "secret"), SaslMechanism.Plain);
+        var (add, delete) = (new AlterUserScramCredentialsRequest(), new AlterUserScramCredentialsRequest());
+        var upsertion = add.Upsertions.Add();
+        (upsertion.Name, upsertion.Mechanism, upsertion.Iterations) = ("former", 1, 4096);
+        (upsertion.Salt, upsertion.SaltedPassword) =
+            (new byte[] { 1 }, ScramMechanism.Sha256.Salt("secret", [1], 4096));
+        delete.Deletions.Add(new() { Name = "former", Mechanism = 1 });
+        Assert.Equal(ErrorCode.None, Assert.Single(admin.Send(add, 0).Results).ErrorCode);
+        int[] ids = [1, 2, 3];
+        await Wait.UntilAsync(() => ids.All(id => CanLogIn(id, "former")));
+        var clients = ids.SelectMany(id => _nodes[id].EndPoints, (_, bound) => new TestClient(bound.EndPoint)).ToList();
+        try
+        {
+            Assert.Equal(6, clients.Count);
+            Assert.All(clients, client => Assert.Equal(ErrorCode.None, SaslBroker.LogIn(
+                client, new ScramClient(ScramMechanism.Sha256, "former", "secret", "n"), "SCRAM-SHA-256").ErrorCode));
+
+            Assert.Equal(ErrorCode.None, Assert.Single(admin.Send(delete, 0).Results).ErrorCode);
+
+            Assert.All(clients, client => Assert.True(client.IsClosedByBroker()));
+        }
+        finally
+        {
+            clients.ForEach(client => client.Dispose());
+        }
+    }
+
     private bool CanLogIn(int id, string name)
     {
         using var client = new TestClient(_nodes[id].EndPoints[0].EndPoint);

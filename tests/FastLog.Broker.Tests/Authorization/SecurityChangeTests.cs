@@ -162,6 +162,29 @@ public sealed class SecurityChangeTests
         Assert.False(node.MayRead("kept"));
     }
 
+    [Fact]
+    public void A_snapshot_deletes_the_credentials_that_it_lacks_or_has_with_another_password()
+    {
+        var (node, ahead) = (new Node(), new Node());
+        foreach (var name in new[] { "kept", "gone", "again" })
+        {
+            node.Set("user", name, isThere: true);
+            ahead.Set("user", name, isThere: true);
+        }
+
+        ahead.Set("user", "gone", isThere: false);
+        ahead.Set("user", "again", isThere: false);
+        var other = ScramCredential.FromPassword(ScramMechanism.Sha256, "other", [1], ScramMechanism.IterationsMin);
+        ahead.Commit([new(ScramRecords.Of("again", ScramMechanism.Sha256, other), 0)]);
+        List<string> deleted = [];
+        SecurityChange.Follow(
+            node.Metadata, change => deleted.AddRange(change.DeletedCredentials.Select(one => one.Name)));
+
+        node.Metadata.OnSnapshot(SnapshotOf(ahead.Image));
+
+        Assert.Equal(["again", "gone"], deleted);
+    }
+
     private static MetadataSnapshot SnapshotOf(MetadataImage image)
     {
         using var scratch = new ScratchDirectory();

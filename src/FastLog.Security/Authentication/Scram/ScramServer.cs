@@ -57,8 +57,9 @@ public sealed class ScramServer(ScramMechanism mechanism, string nonce, IScramUs
             return SaslStep.Refuse("the name or the password is wrong");
         }
 
+        var proved = identity with { Credential = new(first.Name, mechanism, first.IsToken, credential.StoredKey) };
         return first.AuthorizationId.Length == 0 || first.AuthorizationId == first.Name
-            ? SaslStep.Done(identity, Encoding.UTF8.GetBytes($"v={Convert.ToBase64String(signature)}"))
+            ? SaslStep.Done(proved, Encoding.UTF8.GetBytes($"v={Convert.ToBase64String(signature)}"))
             : SaslStep.Refuse("the client wants to act as another user");
     }
 }

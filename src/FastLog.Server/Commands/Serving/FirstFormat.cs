@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using FastLog.Cluster;
 using FastLog.Configs;
 using FastLog.Configs.Variables;
@@ -12,8 +11,6 @@ namespace FastLog.Server.Commands.Serving;
 /// those, a node formats them by itself.</summary>
 internal static class FirstFormat
 {
-    private const int SaltBytes = 16;
-
     /// <exception cref="ConfigException">The variables contradict the configuration.</exception>
     /// <exception cref="IOException">The disk fails.</exception>
     public static void Apply(BrokerConfig config, FirstStart first)
@@ -58,7 +55,7 @@ internal static class FirstFormat
 
     private static ScramBootstrapUser Hashed(FirstUser user)
     {
-        var (mechanism, salt) = (ScramMechanism.Of(user.Mechanism)!, RandomNumberGenerator.GetBytes(SaltBytes));
+        var (mechanism, salt) = (ScramMechanism.Of(user.Mechanism)!, ScramSalt.Draw());
         return new ScramBootstrapUser(
             user.Name,
             mechanism,

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using FastLog.Cluster;
 using FastLog.Security.Authentication.Scram;
@@ -12,7 +11,6 @@ namespace FastLog.Server.Commands.Storage;
 internal static partial class ScramArgument
 {
     private const string Option = "--add-scram";
-    private const int SaltBytes = 16;
 
     private static readonly string[] Known = ["name", "password", "salt", "iterations", "saltedpassword"];
 
@@ -28,8 +26,7 @@ internal static partial class ScramArgument
 
         var parts = Parts(match.Groups["parts"].Value);
         var name = parts.GetValueOrDefault("name") is { Length: > 0 } given ? given : throw Mistake("name is missing");
-        var salt = parts.TryGetValue("salt", out var saltText)
-            ? FromBase64(saltText) : RandomNumberGenerator.GetBytes(SaltBytes);
+        var salt = parts.TryGetValue("salt", out var saltText) ? FromBase64(saltText) : ScramSalt.Draw();
         var iterations = Iterations(parts.GetValueOrDefault("iterations"));
         var credential = (parts.GetValueOrDefault("password"), parts.GetValueOrDefault("saltedpassword")) switch
         {

@@ -104,7 +104,11 @@ internal static class UserCommand
         var names = SeveralNames.Argument("name", "The users.");
         var mechanisms = Mechanism("Delete only the password for this mechanism; may be repeated.");
         var server = ClientCommand.BootstrapServer();
-        var command = new Command("delete", "Delete users, or one of their passwords.") { names, mechanisms, server };
+        var command = new Command(
+            "delete", "Delete users with their delegation tokens, or one of their passwords. Their connections close.")
+        {
+            names, mechanisms, server,
+        };
         command.SetRun(async (parsed, cancellationToken) =>
         {
             await using var admin = ClientCommand.Connect(parsed);

@@ -31,6 +31,7 @@ public sealed class ScramArgumentTests
 
         Assert.Equal(8192, one.Credential.Iterations);
         Assert.False(one.Credential.Salt.Span.SequenceEqual(other.Credential.Salt.Span));
+        Assert.Matches("^[0-9a-z]{26}$", System.Text.Encoding.Latin1.GetString(one.Credential.Salt.Span));
     }
 
     [Theory]
