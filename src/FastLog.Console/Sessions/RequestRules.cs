@@ -17,12 +17,6 @@ internal sealed class RequestRules(ConsoleNode node)
 {
     public const string TokenHeader = "X-FastLog-Token";
 
-    private readonly Lazy<HashSet<string>> _ownAddresses = new(() =>
-    [
-        .. NetworkInterface.GetAllNetworkInterfaces()
-            .SelectMany(card => card.GetIPProperties().UnicastAddresses).Select(own => ClientHost.Of(own.Address)),
-    ]);
-
     /// <summary>Checks where any request comes from.</summary>
     public void CheckOrigin(HttpContext context)
     {
@@ -75,15 +69,32 @@ internal sealed class RequestRules(ConsoleNode node)
 
     private static ApiException Refuse(string why) => new(StatusCodes.Status403Forbidden, why);
 
+    // They are read each time, because a machine can get other addresses while it runs.
+    private static List<string> FindOwnHosts() =>
+    [
+        .. NetworkInterface.GetAllNetworkInterfaces()
+            .SelectMany(card => card.GetIPProperties().UnicastAddresses).Select(own => ClientHost.Of(own.Address)),
+    ];
+
     // An ACL by which the user would have more rights from this machine than from his own.
     private AclBinding? FindBypassedAcl(string? user, IPAddress address)
     {
         var (principal, host) = ($"User:{user ?? "ANONYMOUS"}", ClientHost.Of(address));
-        return IPAddress.IsLoopback(address) ? null : node.Acls().FirstOrDefault(acl =>
-            (acl.Principal == principal || acl.Principal == AclBinding.Everyone)
-            && IPAddress.TryParse(acl.Host, out var named)
-            && (acl.Permission == AclPermissionType.Deny
-                ? ClientHost.Of(named) == host
-                : ClientHost.Of(named) != host && _ownAddresses.Value.Contains(ClientHost.Of(named))));
+        var acls = node.Acls().Where(acl => acl.Principal == principal || acl.Principal == AclBinding.Everyone)
+            .ToList();
+        if (IPAddress.IsLoopback(address) || acls.TrueForAll(acl => acl.Host == AclBinding.Wildcard))
+        {
+            return null;
+        }
+
+        // One permission is often granted to several networks, each with an ACL of its own.
+        var ownHosts = FindOwnHosts();
+        return acls.GroupBy(acl => acl with { Host = "" }).FirstOrDefault(same =>
+            same.Key.Permission == AclPermissionType.Deny
+                ? Apply(same, host) && !ownHosts.TrueForAll(own => Apply(same, own))
+                : !Apply(same, host) && ownHosts.Exists(own => Apply(same, own)))?.First();
+
+        static bool Apply(IEnumerable<AclBinding> some, string from) =>
+            some.Any(acl => ClientHost.Matches(acl.Host, from));
     }
 }

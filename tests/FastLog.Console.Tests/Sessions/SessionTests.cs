@@ -79,14 +79,19 @@ public sealed class SessionTests
     [InlineData(AclPermissionType.Allow, "User:reader", "127.0.0.1", false)]
     [InlineData(AclPermissionType.Allow, "User:other", "127.0.0.1", true)]
     [InlineData(AclPermissionType.Deny, "User:*", Elsewhere, false)]
+    [InlineData(AclPermissionType.Deny, "User:*", Elsewhere + "/24", false)]
+    [InlineData(AclPermissionType.Deny, "User:reader", "203.0.113.0/24", true)]
+    [InlineData(AclPermissionType.Allow, "User:reader", "127.0.0.0/8", false)]
+    [InlineData(AclPermissionType.Allow, "User:reader", "0.0.0.0/0", true)]
+    [InlineData(AclPermissionType.Allow, "User:reader", "127.0.0.0/8 " + Elsewhere + "/24", true)]
     public async Task The_console_does_not_lend_its_address(
-        AclPermissionType permission, string principal, string host, bool isServed)
+        AclPermissionType permission, string principal, string hosts, bool isServed)
     {
         var config = RunningConsole.ConfigOf(
             "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer");
-        var acl = new AclBinding(
-            AclResourceType.Topic, "t", AclPatternType.Literal, principal, host, AclOperation.Read, permission);
-        var rules = new RequestRules(new(config, [], () => [acl]));
+        var acls = Array.ConvertAll(hosts.Split(' '), host => new AclBinding(
+            AclResourceType.Topic, "t", AclPatternType.Literal, principal, host, AclOperation.Read, permission));
+        var rules = new RequestRules(new(config, [], () => acls));
         await using var session = new Session("reader", new ConsumerOptions());
 
         var refused = Record.Exception(() => rules.CheckUse(RequestOf(Elsewhere, "localhost"), session));
