@@ -57,6 +57,17 @@ public sealed class ChartTests : IDisposable
     }
 
     [Fact]
+    public async Task Readers_with_certificates_get_a_port_beside_that_of_the_probes()
+    {
+        var pod = Read("templates/_pod.tpl");
+        _variables["HTTPS_PORT"] = Regex.Match(pod, """name: HTTPS_PORT\s+value: "(\d+)""").Groups[1].Value;
+
+        var config = await StartAsync(Read("files/tls.properties"));
+
+        Assert.Equal([(9644, false), (9645, true)], config.HttpListeners.Select(one => (one.Port, one.UsesTls)));
+    }
+
+    [Fact]
     public async Task A_dedicated_controller_is_no_broker()
     {
         (_variables["POD_NAME"], _variables["COMPONENT"], _variables["FIRST_ID"]) = ("c-1", "controller", "1000");

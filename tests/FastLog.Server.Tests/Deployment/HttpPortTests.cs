@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using FastLog.Hosting;
 using FastLog.Server.Tests.Commands;
@@ -36,5 +37,62 @@ public sealed class HttpPortTests
         Assert.Contains("registration", await client.GetStringAsync(new Uri($"https://{address}{Readiness}")));
         Assert.Contains("fastlog_ready 1", await client.GetStringAsync(new Uri($"https://{address}/metrics")));
         await Assert.ThrowsAsync<HttpRequestException>(() => client.GetStringAsync(new Uri($"http://{address}/")));
+    }
+
+    [Theory]
+    [Trait("Speed", "Slow")]
+    [InlineData("", HttpStatusCode.OK)]
+    [InlineData("User:client", HttpStatusCode.OK)]
+    [InlineData("User:ANONYMOUS", HttpStatusCode.Forbidden)]
+    public async Task Where_clients_show_certificates_readers_of_metrics_do_too_and_probes_do_not(
+        string superUser, HttpStatusCode withCertificate)
+    {
+        using var scratch = new ScratchDirectory(isInMemory: true);
+        await new Executable(scratch.Path).SucceedAsync("fastlog tls dev keys");
+        var keys = $"{scratch.Path}/keys";
+        string[] acls = superUser.Length > 0 ? [Mirrors.Acls.Authorizer, $"super.users={superUser}"] : [];
+        await using var node = await NodeHost.StartAsync(
+            $"{scratch.Path}/data",
+            [
+                "listeners=SSL://127.0.0.1:0",
+                "ssl.client.auth=required",
+                $"ssl.keystore.location={keys}/broker.pem",
+                $"ssl.truststore.location={keys}/ca.pem",
+                "ssl.principal.mapping.rules=RULE:^CN=([a-z]+),.*$/$1/",
+                "http.listeners=http://127.0.0.1:0,https://127.0.0.1:0",
+                "listener.name.http.ssl.client.auth=requested",
+                .. acls,
+            ]);
+        using var ofNode = X509Certificate2.CreateFromPemFile($"{keys}/broker.pem");
+        using var own = X509Certificate2.CreateFromPemFile($"{keys}/client.pem");
+        using SocketsHttpHandler without = HandlerOf([]), with = HandlerOf([own]);
+        using HttpClient stranger = new(without), known = new(with);
+        string[] roots = [$"http://{node.HttpEndPoints[0]}", $"https://{node.HttpEndPoints[1]}"];
+
+        foreach (var root in roots)
+        {
+            Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(stranger, $"{root}/metrics"));
+            Assert.Equal(HttpStatusCode.OK, await StatusAsync(stranger, $"{root}/healthz"));
+            Assert.Equal(HttpStatusCode.OK, await StatusAsync(stranger, $"{root}{Readiness}"));
+            Assert.DoesNotContain("checks", await stranger.GetStringAsync(new Uri($"{root}/health")));
+        }
+
+        Assert.Equal(withCertificate, await StatusAsync(known, $"{roots[1]}/metrics"));
+
+        SocketsHttpHandler HandlerOf(X509CertificateCollection shown) => new()
+        {
+            UseProxy = false,
+            SslOptions = new()
+            {
+                ClientCertificates = shown,
+                RemoteCertificateValidationCallback = (_, peer, _, _) => ofNode.Equals(peer),
+            },
+        };
+
+        static async Task<HttpStatusCode> StatusAsync(HttpClient client, string url)
+        {
+            using var answer = await client.GetAsync(new Uri(url));
+            return answer.StatusCode;
+        }
     }
 }

@@ -86,7 +86,8 @@ external:
 tls:
   # A Secret with tls.crt, tls.key and ca.crt. With it all listeners use TLS, and nodes check each other's certificates.
   secretName: ""
-  # Whether clients need a certificate too: none, requested or required.
+  # Whether clients need a certificate too: none, requested or required. Without SASL, /metrics then needs one as well,
+  # on port 9645 unless `http` is true.
   clientAuth: none
   # Whether port 9644, with the console, metrics and probes, speaks HTTPS. Set it if passwords are sent there.
   http: false
@@ -149,7 +150,7 @@ serviceMonitor:
   # Needs the Prometheus Operator.
   enabled: false
   labels: {}
-  # More fields of the endpoint, such as basicAuth.
+  # More fields of the endpoint, such as basicAuth, or a tlsConfig with Prometheus's own certificate.
   endpoint:
     interval: 30s
 

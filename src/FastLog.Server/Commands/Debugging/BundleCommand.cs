@@ -84,7 +84,9 @@ internal static class BundleCommand
             return $"asked {options.BootstrapServers} with {options.Security.Protocol}\n";
         }).ConfigureAwait(false);
 
-        http ??= config?.HttpListeners is [var first, ..]
+        // A client that logs in with its certificate can show it only over HTTPS.
+        var needsTls = options?.Security is { Sasl: null, Tls.KeyStore: not null };
+        http ??= config?.HttpListeners.OrderByDescending(one => needsTls && one.UsesTls).ToList() is [var first, ..]
             ? (first with { Host = Reachable(first.Host) }).ToString()
             : null;
         await NodePages.AddAsync(bundle, http, options?.Security, cancellationToken).ConfigureAwait(false);

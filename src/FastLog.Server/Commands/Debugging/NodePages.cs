@@ -29,13 +29,19 @@ internal static class NodePages
 
             try
             {
-                return await AskAsync(root, path, new()).ConfigureAwait(false);
+                // The client's certificate may be its login, whoever vouches for the port.
+                var ofSystem = root.Scheme == "https" && security?.Tls is { KeyStore: not null } own
+                    ? TlsClientChannels.ForHttps(own with { TrustStore = null, ChecksHostName = true })
+                    : new();
+                return await AskAsync(root, path, ofSystem).ConfigureAwait(false);
             }
             catch (HttpRequestException e)
                 when (e.HttpRequestError == HttpRequestError.SecureConnectionError && security?.Tls is { } tls)
             {
-                // Unlike SCRAM, this request shows the password, so the certificate must always name the host.
-                var handshake = TlsClientChannels.ForHttps(tls with { ChecksHostName = true });
+                // Unlike SCRAM, this request shows the password, so the certificate must name the host. A client that
+                // logs in with its certificate shows no secret, and a node's certificate seldom names localhost.
+                var isOwnNode = root.IsLoopback && security.Sasl is null && tls.KeyStore is not null;
+                var handshake = TlsClientChannels.ForHttps(tls with { ChecksHostName = !isOwnNode });
                 try
                 {
                     return await AskAsync(root, path, handshake).ConfigureAwait(false);

@@ -146,6 +146,46 @@ public sealed class BundleTests : IDisposable
     }
 
     [Fact]
+    public async Task A_client_with_a_certificate_shows_it_to_the_https_port()
+    {
+        Write(
+            "server.properties",
+            $"listeners=SSL://localhost:{_ports[0]},SASL_PLAINTEXT://127.0.0.1:{_ports[3]}",
+            "ssl.client.auth=required",
+            "ssl.truststore.location=ca.pem",
+            $"http.listeners=http://127.0.0.1:{_ports[1]},https://127.0.0.1:{_ports[2]}",
+            "listener.name.http.ssl.client.auth=requested");
+        File.Delete(Path.Combine(_scratch.Path, "client.properties"));
+        Write(
+            "client.properties",
+            "security.protocol=SSL",
+            "ssl.truststore.location=ca.pem",
+            "ssl.truststore.password=planted-for-the-client",
+            "ssl.keystore.location=node.p12",
+            "ssl.keystore.password=planted-for-a-store");
+        using var broker = _shell.Start("fastlog server server.properties");
+        try
+        {
+            while (await broker.StandardError.ReadLineAsync(Wait.Timeout()) is var line
+                && !line!.Contains(" ready on ", StringComparison.Ordinal))
+            {
+                Assert.DoesNotContain("FATAL", line, StringComparison.Ordinal);
+            }
+
+            var files = await GatherAsync();
+
+            Assert.DoesNotMatch("metrics.txt|health.json", files["missing.txt"]);
+            Assert.Contains("fastlog_ready", files["metrics.txt"], StringComparison.Ordinal);
+            Assert.Contains("\"checks\"", files["health.json"], StringComparison.Ordinal);
+        }
+        finally
+        {
+            broker.Kill();
+            await broker.WaitForExitAsync();
+        }
+    }
+
+    [Fact]
     public async Task Without_a_broker_the_rest_is_gathered()
     {
         var files = await GatherAsync();

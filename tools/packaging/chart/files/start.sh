@@ -81,6 +81,6 @@ exec fastlog server "${SERVER_PROPERTIES:-/etc/fastlog/server.properties}" --ove
   "listener.security.protocol.map=$of_clients,$of_nodes" \
   "inter.broker.listener.name=$internal" \
   "controller.listener.names=$controllers" \
-  "http.listeners=${HTTP_SCHEME:-http}://0.0.0.0:9644" \
+  "http.listeners=${HTTP_SCHEME:-http}://0.0.0.0:9644${HTTPS_PORT:+,https://0.0.0.0:$HTTPS_PORT}" \
   "log.dirs=/var/lib/fastlog/data" \
   "${optional[@]}"

@@ -43,6 +43,11 @@ listener.name.controller_tls.ssl.client.auth=required
 {{- if and (list "on" "done" | has .step) (ne $values.tls.clientAuth "none") }}
 listener.name.client.ssl.client.auth={{ $values.tls.clientAuth }}
 listener.name.external.ssl.client.auth={{ $values.tls.clientAuth }}
+{{- with include "fastlog.certificatePort" .top }}
+listener.name.http.ssl.client.auth=requested
+{{- /* For `fastlog debug bundle`. The node gets its addresses from start.sh. */}}
+http.listeners=https://0.0.0.0:{{ . }}
+{{- end }}
 {{- end }}
 {{- with ($values.azure).url }}
 fastlog.remote.storage.url={{ . }}

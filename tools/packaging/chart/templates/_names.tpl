@@ -65,6 +65,14 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{ if .Values.tls.http }}https{{ else }}http{{ end }}
 {{- end -}}
 
+{{/* Where metrics are read with a client certificate; empty if they are open, or clients have passwords. */}}
+{{- define "fastlog.certificatePort" -}}
+{{- $isOpen := eq (get .Values.config "http.metrics.anonymous" | toString) "true" -}}
+{{- if not (or (eq .Values.tls.clientAuth "none") .Values.sasl.mechanisms $isOpen) -}}
+{{ if .Values.tls.http }}9644{{ else }}9645{{ end }}
+{{- end -}}
+{{- end -}}
+
 {{/* The spec of the journal's claim for a group of pods; empty for none. Values of an older chart lack `journal`. */}}
 {{- define "fastlog.journalClaim" -}}
 {{- $journal := .values.journal | default dict -}}

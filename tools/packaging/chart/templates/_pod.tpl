@@ -91,6 +91,10 @@ containers:
         value: /etc/fastlog/server.{{ include "fastlog.tlsStep" $top }}.properties
       - name: HTTP_SCHEME
         value: {{ $scheme }}
+      {{- if eq (include "fastlog.certificatePort" $top) "9645" }}
+      - name: HTTPS_PORT
+        value: "9645"
+      {{- end }}
       {{- with $values.tls.migration }}
       - name: TLS_MIGRATION
         value: {{ . }}
@@ -136,6 +140,9 @@ containers:
       {{- with $values.env }}{{ toYaml . | nindent 6 }}{{ end }}
     ports:
       - { name: http, containerPort: 9644 }
+      {{- if eq (include "fastlog.certificatePort" $top) "9645" }}
+      - { name: https, containerPort: 9645 }
+      {{- end }}
       - { name: controller, containerPort: 9093 }
       {{- if $isBroker }}
       - { name: client, containerPort: 9092 }

@@ -1,10 +1,16 @@
 {{- if .Values.serviceMonitor.enabled -}}
 {{- $tls := dict -}}
-{{- if .Values.tls.http -}}
+{{- $given := .Values.serviceMonitor.endpoint -}}
+{{- $certificatePort := empty $given.basicAuth | ternary (include "fastlog.certificatePort" .) "" -}}
+{{- if or .Values.tls.http $certificatePort -}}
 {{- /* Prometheus connects to addresses, which the certificate does not name. */ -}}
 {{- $host := printf "%s.%s.svc.%s" (include "fastlog.name" .) .Release.Namespace .Values.clusterDomain -}}
 {{- $ca := dict "secret" (dict "name" .Values.tls.secretName "key" "ca.crt") -}}
 {{- $tls = dict "scheme" "https" "tlsConfig" (dict "serverName" $host "ca" $ca) -}}
+{{- if and $certificatePort (not (or ($given.tlsConfig).cert ($given.tlsConfig).certFile)) -}}
+{{- $_ := set $tls.tlsConfig "cert" (dict "secret" (dict "name" .Values.tls.secretName "key" "tls.crt")) -}}
+{{- $_ = set $tls.tlsConfig "keySecret" (dict "name" .Values.tls.secretName "key" "tls.key") -}}
+{{- end -}}
 {{- end -}}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
@@ -18,5 +24,5 @@ spec:
     matchLabels: {{- include "fastlog.selector" . | nindent 6 }}
       app.kubernetes.io/component: nodes
   endpoints:
-    - {{ merge (dict "port" "http" "path" "/metrics") .Values.serviceMonitor.endpoint $tls | toJson }}
+    - {{ merge (dict "port" (eq $certificatePort "9645" | ternary "https" "http") "path" "/metrics") $given $tls | toJson }}
 {{- end }}

@@ -27,6 +27,9 @@ spec:
     - { name: tcp-controller, port: 9093 }
     - { name: tcp-internal, port: 9094 }
     - { name: http, port: 9644{{ if .Values.tls.http }}, appProtocol: https{{ end }} }
+    {{- if eq (include "fastlog.certificatePort" .) "9645" }}
+    - { name: https, port: 9645, appProtocol: https }
+    {{- end }}
     {{- if .Values.tls.migration }}
     - { name: tcp-controller-tls, port: 9193 }
     - { name: tcp-internal-tls, port: 9194 }
