@@ -8,7 +8,8 @@
 #                                        upstream branch, or main. It implies --long=COMMIT.
 #   ./tools/test.sh --quick [ROOM...]    only tests that are not slow, without those checks; also with --changed
 #
-#   --long                  Also plants all mistakes, runs all seeds, rounds and kills, and lints afresh.
+#   --long                  Also plants all mistakes, runs all seeds, rounds and kills, and lints afresh. As root,
+#                           one of these tests mounts loop devices and freezes their file systems for some seconds.
 #   --long=COMMIT           Runs those tests only in projects that changed since COMMIT, or directly use one that did.
 #   --except=JOB,...        Leaves out the tests of these rooms, or lint, so that machines can share a run.
 #   --expected-skips=FILE   A skipped test fails the run, unless a line of FILE is the start of its name.

@@ -5,7 +5,9 @@ namespace FastLog.Interop.HungDisks;
 /// <summary>Two cases of <c>tools/faults/hung-disks.sh</c>, without its verdict on times.</summary>
 public sealed class HungDiskTests(ITestOutputHelper output)
 {
-    [Fact]
+    // As root it freezes file systems of the machine, so it runs only when asked for. The simulation hangs disks in
+    // every run.
+    [Fact(Explicit = true)]
     public async Task All_clients_go_on_while_either_data_disk_of_the_active_controller_is_frozen()
     {
         await using var devices = new LoopDevices();
