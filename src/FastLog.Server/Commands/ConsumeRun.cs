@@ -24,6 +24,12 @@ internal sealed class ConsumeRun(ConsumerOptions options)
     /// <summary>Transactions that keep other records from being read.</summary>
     private readonly List<OpenTransaction> _obstacles = [];
 
+    /// <summary>Where each partition that is read to an end goes on.</summary>
+    private readonly Dictionary<TopicAndPartition, long> _nextOffsets = [];
+
+    /// <summary>The offsets that were deleted before their turn came, in words.</summary>
+    private readonly List<string> _deleted = [];
+
     private long _offsetsCount;
     private long _offsetsRead;
 
@@ -89,6 +95,14 @@ internal sealed class ConsumeRun(ConsumerOptions options)
         }
 
         printer.Flush();
+        if (_deleted.Count > 0)
+        {
+            throw new KafkaException(
+                ErrorCode.OffsetOutOfRange,
+                $"not all records were read: {string.Join(", ", _deleted)} were deleted meanwhile, for example by "
+                + "retention");
+        }
+
         if (printer.Count < CountMax && !cancellationToken.IsCancellationRequested)
         {
             RequireComplete();
@@ -247,7 +261,7 @@ internal sealed class ConsumeRun(ConsumerOptions options)
             var start = OffsetsBeforeEnd is { } count ? Math.Max(first, end - count) : lasts?[partition] ?? first;
             if (Follow || start < end)
             {
-                _ends[partition] = end;
+                (_ends[partition], _nextOffsets[partition]) = (end, start);
                 // The consumer says so if an offset that was asked for is no longer in the log.
                 starts[partition] = StartPosition.AtOffset(From.Offset ?? start);
                 Interlocked.Add(ref _offsetsCount, end - start);
@@ -320,6 +334,15 @@ internal sealed class ConsumeRun(ConsumerOptions options)
         var partition = new TopicAndPartition(fetched.Topic, fetched.Partition);
         var end = Follow ? long.MaxValue : _ends.GetValueOrDefault(partition, 0);
         var (times, printedBefore) = (Times, printer.Count);
+
+        // Fetches follow each other without a gap, also in a compacted log, unless the consumer had to be reset.
+        if (!Follow && _nextOffsets[partition] is var next && Math.Min(fetched.WantedOffset, end) is var gapEnd
+            && gapEnd > next)
+        {
+            _deleted.Add($"offsets {next} to {gapEnd - 1} of {partition}");
+        }
+
+        _nextOffsets[partition] = fetched.NextOffset;
         foreach (var record in fetched)
         {
             if (record.Offset >= end || printer.Count >= CountMax)

@@ -75,7 +75,7 @@ internal readonly record struct CleanableRange(
             if (segment.BaseOffset >= end)
                 break;
             dirtyBytes += segment.SizeInBytes;
-            oldestMs = segment.FirstTimestampMs > 0 ? Math.Min(oldestMs, segment.FirstTimestampMs) : oldestMs;
+            oldestMs = segment.FirstTimestampMs >= 0 ? Math.Min(oldestMs, segment.FirstTimestampMs) : oldestMs;
         }
         long? deadlineMs =
             config.MaxCompactionLagMs < long.MaxValue - oldestMs ? oldestMs + config.MaxCompactionLagMs : null;

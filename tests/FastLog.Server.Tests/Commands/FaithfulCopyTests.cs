@@ -1,5 +1,6 @@
 using System.Text;
 using FastLog.Client;
+using FastLog.Server.Commands;
 
 namespace FastLog.Server.Tests.Commands;
 
@@ -21,6 +22,30 @@ public sealed class FaithfulCopyTests(CommandBroker broker) : IClassFixture<Comm
         await SampleRecords.ProduceAsync(broker.Servers, _topic, hoursAgo: [7, 5, 0, 4, 8, 3, 1, 2]);
 
         Assert.Equal(values, await ConsumeAsync(words));
+    }
+
+    [Fact]
+    public async Task Records_that_are_deleted_before_their_turn_fail_the_command()
+    {
+        await using var producer = new Producer(new() { BootstrapServers = broker.Servers });
+        await using var admin = new AdminClient(producer.Options);
+        for (var i = 0; i < 40; i++)
+        {
+            await producer.ProduceAsync(_topic, new ProducerRecord { Partition = 0, Value = new byte[300_000] });
+        }
+
+        using var output = new WatchedOutput(() => admin.DeleteRecordsAsync(new(_topic, 0), 38).Wait());
+        using var printer = new RecordPrinter(output, RecordFormat.Parse("%s"), isJson: false);
+        var options = new ConsumerOptions { BootstrapServers = broker.Servers, MaxPartitionFetchBytes = 1 };
+        var run = new ConsumeRun(options with { OffsetReset = OffsetReset.Earliest })
+        {
+            Topic = _topic,
+            From = StartPosition.Earliest,
+        };
+
+        var failure = await Assert.ThrowsAsync<KafkaException>(() => run.RunAsync(printer, Wait.Timeout()));
+
+        Assert.Contains($"offsets {printer.Count - 2} to 37 of {_topic}-0 were deleted", failure.Message);
     }
 
     [Fact]
@@ -70,4 +95,9 @@ public sealed class FaithfulCopyTests(CommandBroker broker) : IClassFixture<Comm
 
     private async Task<string> ConsumeAsync(string words) =>
         (await broker.Shell.SucceedAsync($"fastlog consume {_topic} {words}")).Trim().Replace('\n', ' ');
+
+    private sealed class WatchedOutput(Action onWrite) : MemoryStream
+    {
+        public override void Write(ReadOnlySpan<byte> buffer) => onWrite();
+    }
 }

@@ -19,7 +19,7 @@ public sealed class QuietPartitionTests
     [Theory]
     [InlineData(ManualClock.StartMs, false)]
     [InlineData(ManualClock.StartMs, true)]
-    [InlineData(ManualClock.StartMs + (100 * LagMs), false)]
+    [InlineData(ManualClock.StartMs + (50 * LagMs), false)]
     [InlineData(-1, false)]
     public async Task A_deleted_value_goes_after_the_lag(long timestampMs, bool restarts)
     {
@@ -68,6 +68,7 @@ public sealed class QuietPartitionTests
         }
 
         _stand.Flush();
+        _stand.Simulation!.ModifiedMs = ManualClock.StartMs;
     }
 
     private string AfterCleaning(long waitMs)
