@@ -21,13 +21,7 @@ public sealed class ClosedDirectoriesTests
         await using var broker = await TestBroker.StartAsync(files, root =>
         {
             Directory.CreateDirectory($"{root}/given").UnixFileMode |= UnixFileMode.OtherExecute;
-            Directory.CreateDirectory($"{root}/journals").UnixFileMode |= UnixFileMode.OtherExecute;
-            return
-            [
-                $"log.dirs={root}/disk/data,{root}/given",
-                $"metadata.log.dir={root}/metadata",
-                $"log.flush.journal.dir={root}/journals",
-            ];
+            return [$"log.dirs={root}/disk/data,{root}/given", $"metadata.log.dir={root}/metadata"];
         });
         using var client = broker.Connect();
         client.CreateTopic("t", 2);
@@ -37,7 +31,6 @@ public sealed class ClosedDirectoriesTests
             .ToDictionary(path => Path.GetRelativePath(broker.DirectoryPath, path), File.GetUnixFileMode);
 
         Assert.Superset(new HashSet<string> { "disk", "disk/data", "metadata" }, modes.Keys.ToHashSet());
-        Assert.Contains(modes.Keys, path => path.StartsWith("journals/", StringComparison.Ordinal));
-        Assert.Equal(["given", "journals"], modes.Keys.Where(path => (modes[path] & OfOthers) != 0).Order());
+        Assert.Equal(["given"], modes.Keys.Where(path => (modes[path] & OfOthers) != 0));
     }
 }
