@@ -74,6 +74,10 @@ internal sealed class AclRules(MirrorView view, Dictionary<AclResourceType, Resi
     {
         var (ours, noted) = (here.ToHashSet(), MirrorNotes.Acls.Of(view.Mirror));
         var (isReversed, shared) = (view.IsReversed, MirrorNotes.SharedAcls.Of(view.Mirror));
+
+        // A reversal needs the notes of a mirror that has switched everything. A last turn may still run then, if the
+        // broker that has told the notes was a moment behind.
+        var isCopying = view.Mirror.Topics.Any(topic => topic.IsCopying);
         var (wanted, differences) = new AclScope(view.Settings, residents).Narrow(source, Stays);
         var (theirs, alike) = (wanted.ToHashSet(), source.ToLookup(WithoutResource));
         var notes = shared.Keys.Except(here.Select(acl => $"{acl}"))
@@ -84,7 +88,7 @@ internal sealed class AclRules(MirrorView view, Dictionary<AclResourceType, Resi
             var isRevoked = !theirs.Contains(acl) && (route is not null || view.Copies.WasSwitched(acl));
             var isNew = !ours.Contains(acl) && !isFromHere(acl);
             var (concernsSource, wasShared) = (owner is Owner.Source or Owner.Both, shared.ContainsKey($"{acl}"));
-            if (owner == Owner.Here && route is not null)
+            if (owner == Owner.Here && route is not null && isCopying)
             {
                 notes.Add(MirrorNotes.Acls.Set($"{acl}", null));
             }

@@ -69,6 +69,18 @@ public sealed class ScopeRulesTests
         Assert.Equal(order, order.Reverse().OrderBy(one => one.Rank));
     }
 
+    [Fact]
+    public void A_turn_after_the_last_switch_keeps_the_notes_that_a_reversal_needs()
+    {
+        var switched = new MirroredTopic("t", "a", default, Protocol.MirrorState.Switched, []);
+        var notes = new Dictionary<string, string> { [MirrorNotes.Acls.Set($"{Read("t")}").Key] = "" };
+        MirrorDescription mirror = new("m", "", "a", new Dictionary<string, string?>(), 0, false, notes, [switched]);
+        var rules = new AclRules(
+            new(mirror, new Dictionary<string, TopicMetadata>()), new() { [AclResourceType.Topic] = new(["t"], []) });
+
+        Assert.Empty(rules.Compare([Read("t")], [Read("t")], _ => false).Notes);
+    }
+
     [Theory]
     [InlineData(2, 3, "2")]
     [InlineData(2, 2, "2")]
