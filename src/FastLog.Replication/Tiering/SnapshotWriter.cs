@@ -46,6 +46,8 @@ internal sealed class SnapshotWriter : IDisposable
 
     private long NowMs => _tiering.Context.NowMs;
 
+    private long WallMs => _tiering.Context.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
     // Offsets and schemas are small, and must not wait behind segments, in a pool or for the quota.
     private bool IsUrgent => SnapshotTopics.IsState(_replica.Topic);
 
@@ -61,7 +63,7 @@ internal sealed class SnapshotWriter : IDisposable
     // max.compaction.lag.ms promises that old values go, from the store too. What another leader's snapshot or that of
     // an earlier run holds of them is not known.
     private bool MayHoldErased => _replica.Log.Config.HasCompactionDeadline
-        && (_own is null || (_own.Last is not null && _own.ChangesCount != _replica.Log.Compaction.ChangesCount));
+        && (_own is null || (_own.Last is not null && _replica.Log.Compaction.IsCopyOverdue(WallMs)));
 
     /// <summary>Whether it was made for this leadership.</summary>
     public bool IsOf(IUploadSource? leading) => leading == _partition && leading.LeaderEpoch == _leaderEpoch;
@@ -254,9 +256,6 @@ internal sealed class SnapshotWriter : IDisposable
 
         public long SizeInBytes { get; set; }
 
-        /// <summary>How often compaction had changed the log when the copy began.</summary>
-        public long? ChangesCount { get; private set; }
-
         public long EndOffset => Parts is [.., var part] ? part.EndOffset : 0;
 
         public SnapshotPart? Last { get; set; }
@@ -266,7 +265,11 @@ internal sealed class SnapshotWriter : IDisposable
 
         public void NoteCleaner(Replica replica, long nowMs)
         {
-            ChangesCount ??= replica.Log.Compaction.ChangesCount;
+            if (Parts.Count == 0 && Last is null)
+            {
+                replica.Log.Compaction.BeginCopy();
+            }
+
             var cleaned = replica.Log.Compaction.CleanedOffset;
             _safe = Parts.Count == 0 || cleaned <= EndOffset ? (cleaned, nowMs) : _safe;
         }

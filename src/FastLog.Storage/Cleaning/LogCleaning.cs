@@ -125,7 +125,10 @@ internal sealed class LogCleaning : IDisposable
             log.Set.Store.Resources.NowMs,
             log.Config.DeleteRetentionMs,
             log.Compaction.TombstonesKeptFrom,
-            cleanable.LastOrDefault(segment => segment.SizeInBytes > 0));
+            cleanable.LastOrDefault(segment => segment.SizeInBytes > 0))
+        {
+            DeadlineMs = range.IsEmpty ? 0 : range.DeadlineMs ?? long.MaxValue,
+        };
         run = run with { Outcome = CleanerOutcome.Cleaned, EndOffset = endOffset, KeysCount = _keys.Count };
         // Holes in the offsets are compaction's work if it is known to have been here, also to have begun.
         if (log.Set.NotedCleanedOffset == 0 && !log.Replacement.TryPersistCleanedOffset(0, at.CutsCount))
@@ -235,7 +238,7 @@ internal sealed class LogCleaning : IDisposable
                     return false;
             }
             if (isChanged)
-                log.Compaction.CountChange();
+                log.Compaction.NoteErased(context.DeadlineMs);
             transactions.KeptEntries.Clear();
             run = run with
             {

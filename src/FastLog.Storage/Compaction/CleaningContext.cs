@@ -29,6 +29,9 @@ internal sealed record CleaningContext(
     long TombstonesKeptFrom,
     LogSegment? LastSegment)
 {
+    /// <summary>By when the records that it removes were to be gone.</summary>
+    public long DeadlineMs { get; init; } = long.MaxValue;
+
     /// <summary>Of the tombstones that the cleaning has kept so far, the one that expires first.</summary>
     public KeptTombstone OldestTombstone { get; private set; } = KeptTombstone.None;
 

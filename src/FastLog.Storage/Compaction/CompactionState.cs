@@ -13,7 +13,7 @@ public sealed class CompactionState
     private long _cleanedOffset;
     private long _tombstonesGoneBelow;
     private long _tombstonesKeptFrom = long.MaxValue;
-    private long _changesCount;
+    private long _erasedByMs = long.MaxValue;
     private bool _isRunning;
     private volatile bool _hasRun;
 
@@ -33,10 +33,6 @@ public sealed class CompactionState
 
     /// <summary>Compaction here keeps the tombstones and markers from this offset on.</summary>
     internal long TombstonesKeptFrom => Volatile.Read(ref _tombstonesKeptFrom);
-
-    /// <summary>How often compaction has replaced segments by others with other records, since the log was opened.
-    /// </summary>
-    internal long ChangesCount => Volatile.Read(ref _changesCount);
 
     /// <summary>The oldest tombstone that the last cleaning kept; null until one has run.</summary>
     internal KeptTombstone? OldestTombstone { get; set; }
@@ -90,7 +86,15 @@ public sealed class CompactionState
         return oldest.HorizonMs <= nowMs && oldest.Offset < TombstonesKeptFrom;
     }
 
-    internal void CountChange() => Interlocked.Increment(ref _changesCount);
+    /// <summary>Notes that a cleaning has removed records, which were to be gone by some time.</summary>
+    internal void NoteErased(long deadlineMs) =>
+        Volatile.Write(ref _erasedByMs, Math.Min(Volatile.Read(ref _erasedByMs), deadlineMs));
+
+    /// <summary>A copy of the log begins, so it gets none of the records that have been removed so far.</summary>
+    internal void BeginCopy() => Volatile.Write(ref _erasedByMs, long.MaxValue);
+
+    /// <summary>Whether that copy may hold records that the log has erased, beyond their deadline.</summary>
+    internal bool IsCopyOverdue(long nowMs) => !IsRunning && nowMs >= Volatile.Read(ref _erasedByMs);
 
     internal bool TryBegin() => !Interlocked.Exchange(ref _isRunning, true);
 

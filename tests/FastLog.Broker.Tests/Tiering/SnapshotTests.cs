@@ -78,7 +78,7 @@ public sealed class SnapshotTests : TieredTests
     [Fact]
     public async Task A_value_that_compaction_erases_by_its_deadline_leaves_the_store_without_another_write()
     {
-        CreateTable([1], ("max.compaction.lag.ms", "3600000"), ("min.cleanable.dirty.ratio", "0"));
+        CreateTable([1], ("max.compaction.lag.ms", "1"));
         Put("a=secret", "b=1", "c=1", "d=1", "e=1", "a");
         Assert.Contains("a=secret", RecordsOf(await SavedAsync()));
         Roll();

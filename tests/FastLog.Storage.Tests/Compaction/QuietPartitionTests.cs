@@ -60,6 +60,21 @@ public sealed class QuietPartitionTests
         Assert.Equal("kept=1", AfterCleaning(0));
     }
 
+    [Fact]
+    public void A_copy_is_overdue_at_the_deadline_of_what_an_early_cleaning_has_removed()
+    {
+        WriteAndDelete();
+        _stand.Log.Roll();
+        _stand.Flush();
+        _stand.Directory.Clean(_stand.Log, _stand.Log.LogEndOffset);
+        var state = _stand.Log.Compaction;
+
+        Assert.False(state.IsCopyOverdue(ManualClock.StartMs + LagMs - 1));
+        Assert.True(state.IsCopyOverdue(ManualClock.StartMs + LagMs));
+        state.BeginCopy();
+        Assert.False(state.IsCopyOverdue(ManualClock.StartMs + LagMs));
+    }
+
     private void WriteAndDelete(long timestampMs = ManualClock.StartMs)
     {
         foreach (var record in new (string, string?)[] { ("kept", "1"), ("gone", "secret"), ("gone", null) })
