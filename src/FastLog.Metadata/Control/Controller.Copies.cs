@@ -1,3 +1,4 @@
+using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -9,9 +10,18 @@ public sealed partial class Controller
     private long _formingEndMs;
     private long _grownOffset = -1;
 
-    /// <summary>How many brokers a new cluster is expected to get: one for each voter. The voters may be dedicated
-    /// controllers, so it is 0 once no broker has come for as long as a broker may take to register.</summary>
-    private int ExpectedBrokersCount => NowMs < Volatile.Read(ref _formingEndMs) ? _quorum.Voters.Count : 0;
+    /// <summary>How many brokers a new cluster is expected to get: one for each voter. But the voters may be dedicated
+    /// controllers. So it is 0 once all of them run, and no broker has come for as long as one may take to register.
+    /// </summary>
+    private int CountExpectedBrokers(MetadataImage image)
+    {
+        if (image.Controllers.Count < _quorum.Voters.Count)
+        {
+            ExpectMoreBrokers();
+        }
+
+        return NowMs < Volatile.Read(ref _formingEndMs) ? _quorum.Voters.Count : 0;
+    }
 
     private void ExpectMoreBrokers() =>
         Volatile.Write(ref _formingEndMs, NowMs + Config.InitialBrokerRegistrationTimeoutMs);

@@ -22,8 +22,8 @@ public sealed partial class Controller
     {
         ArgumentNullException.ThrowIfNull(topics);
         var (error, message, results) = await RunAsync(
-            image => _state.CreateTopics(image, topics, validateOnly, mayChange, ExpectedBrokersCount), cancellation)
-            .ConfigureAwait(false);
+            image => _state.CreateTopics(image, topics, validateOnly, mayChange, CountExpectedBrokers(image)),
+            cancellation).ConfigureAwait(false);
         if (results is null)
         {
             return [.. topics.Select(topic =>

@@ -15,7 +15,7 @@ public sealed partial class ControllerState
         List<string> lines = [];
         var defaults = new ReplicaDefaults(_options, image);
         var directories = new DirectoryPlacement(image, _options.IsSlow);
-        foreach (var system in SystemTopic.All)
+        foreach (var system in defaults.KnowsFiles ? SystemTopic.All : [])
         {
             if (image.FindTopic(system.Name) is not { } topic)
             {
@@ -23,11 +23,7 @@ public sealed partial class ControllerState
             }
 
             var additions = PlanAdditions(image, topic, defaults.FactorOf(system));
-            foreach (var addition in additions)
-            {
-                Reassign(image, addition, directories, records);
-            }
-
+            additions.RemoveAll(addition => Reassign(image, addition, directories, records) is not null);
             var newFactor = additions.Min(addition => addition.BrokerIds?.Count);
             if (newFactor is not null)
             {
@@ -71,7 +67,7 @@ public sealed partial class ControllerState
     {
         var partitions = topic.Partitions.ToArray();
         var open = image.Brokers.ToArray().Where(broker => broker.IsActive && !image.IsCordoned(broker.Id)).ToList();
-        var lacking = partitions.Index().Where(one => one.Item.Replicas.Length < factor
+        var lacking = partitions.Index().Where(one => Registered(one.Item).Count < factor
             && one.Item is { AddingReplicas: [], RemovingReplicas: [], Leader: not PartitionImage.NoLeader }
             && open.Exists(broker => !one.Item.HasReplica(broker.Id))).ToList();
         if (lacking.Count == 0)
@@ -87,20 +83,24 @@ public sealed partial class ControllerState
         List<PartitionReassignment> additions = [];
         foreach (var (index, partition) in lacking)
         {
-            List<int> replicas = [.. partition.Replicas];
+            var replicas = Registered(partition);
             while (replicas.Count < factor && Choose(replicas) is { } broker)
             {
                 replicas.Add(broker.Id);
                 counts[broker]++;
             }
 
-            if (replicas.Count > partition.Replicas.Length)
+            if (!replicas.TrueForAll(partition.HasReplica))
             {
                 additions.Add(new(topic.Name, index, replicas));
             }
         }
 
         return additions;
+
+        // A broker that was unregistered stays among the replicas, but holds nothing any more.
+        List<int> Registered(PartitionImage partition) =>
+            [.. partition.Replicas.Where(id => image.FindBroker(id) is not null)];
 
         BrokerImage? Choose(List<int> replicas) => open.Where(broker => !replicas.Contains(broker.Id)).MinBy(broker => (
             replicas.Count(id => image.FindBroker(id)?.Rack == broker.Rack),

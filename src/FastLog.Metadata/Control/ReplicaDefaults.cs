@@ -20,6 +20,10 @@ internal sealed class ReplicaDefaults(ControllerOptions options, MetadataImage i
     /// <summary>The replication factor of a new topic. One that was chosen is not lowered to fit the cluster.</summary>
     public int Factor => ChosenFactor ?? Math.Clamp(BrokersCount, 1, UsualFactor);
 
+    /// <summary>Whether the file of any broker is known. A dedicated controller that is upgraded before the brokers knows
+    /// none. It must store no default then, which would take the place of their choice for good.</summary>
+    public bool KnowsFiles => options.Config.Given.IsBroker || _brokers.Any(ReplicaKeys.AreToldBy);
+
     private int? ChosenFactor =>
         options.DefaultReplicationFactor > 0 ? options.DefaultReplicationFactor : InFiles(ReplicaKeys.Factor);
 
@@ -33,8 +37,9 @@ internal sealed class ReplicaDefaults(ControllerOptions options, MetadataImage i
 
     /// <summary>The <c>min.insync.replicas</c> that a topic with three replicas gets as its own config.</summary>
     /// <returns>Null if somebody chose the one that it has from the brokers.</returns>
-    public int? MinimumOf(string topic) => SystemTopic.Find(topic) is { GetsOwnMinimum: true } system
-        ? InFiles(system.MinimumKey) ?? UsualMinimum
+    public int? MinimumOf(string topic) =>
+        !KnowsFiles ? null
+        : SystemTopic.Find(topic) is { GetsOwnMinimum: true } system ? InFiles(system.MinimumKey) ?? UsualMinimum
         : MinimumInPlaceOfBrokers();
 
     /// <summary>Whether the minimum among a system topic's own configs may be a default that brokers stored.</summary>
@@ -55,7 +60,7 @@ internal sealed class ReplicaDefaults(ControllerOptions options, MetadataImage i
         var stored = image.FindConfigs(ConfigResource.AllBrokers).GetValueOrDefault(ReplicaKeys.Minimum);
         if (stored is not (null or "1")
             || image.ChosenMinimums.Contains(ConfigResource.AllBrokers)
-            || _brokers.Any(broker => image.FindConfigs(Cordons.ResourceOf(broker.Id)).ContainsKey(ReplicaKeys.Minimum)))
+            || _brokers.Any(one => image.FindConfigs(Cordons.ResourceOf(one.Id)).ContainsKey(ReplicaKeys.Minimum)))
         {
             return null;
         }

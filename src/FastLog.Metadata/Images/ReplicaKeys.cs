@@ -20,15 +20,24 @@ internal static class ReplicaKeys
 
     private const string FeaturePrefix = "fastlog.file.";
 
+    // Tells a broker whose file sets none of the keys from one of Kafka or 0.8.0, which registers none.
+    private static readonly SupportedFeature Telling = new("fastlog.file", 0, 1);
+
     private static readonly string[] All =
         [Factor, Minimum, OffsetsFactor, TransactionsFactor, TransactionsMinimum, SharesFactor, SharesMinimum];
 
     /// <summary>What a broker with this file registers.</summary>
     public static IEnumerable<SupportedFeature> FeaturesOf(BrokerConfig file) =>
-        from key in All
-        let value = ValueIn(file, key)
-        where value is not null
-        select new SupportedFeature(FeaturePrefix + key, 0, (short)Math.Min(value.Value, short.MaxValue));
+    [
+        Telling,
+        .. from key in All
+           let value = ValueIn(file, key)
+           where value is not null
+           select new SupportedFeature(FeaturePrefix + key, 0, (short)Math.Min(value.Value, short.MaxValue)),
+    ];
+
+    /// <summary>Whether a broker registers what its file sets.</summary>
+    public static bool AreToldBy(BrokerImage broker) => broker.Features.Contains(Telling);
 
     /// <summary>The value that a file sets; null if it leaves the key to its default.</summary>
     public static int? ValueIn(BrokerConfig file, string key) =>

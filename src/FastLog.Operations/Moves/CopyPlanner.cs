@@ -3,7 +3,7 @@ namespace FastLog.Operations.Moves;
 /// <summary>Plans where topics get further replicas.</summary>
 internal static class CopyPlanner
 {
-    /// <summary>Adds replicas, and moves or removes none. Each goes to a rack that has the fewest of its partition,
+    /// <summary>Adds replicas, and moves none. Each goes to a rack that has the fewest of its partition,
     /// then to the rack that the topic prefers, then to the broker that holds the fewest replicas.</summary>
     /// <param name="brokers">All brokers. Only those that run and are not cordoned get replicas.</param>
     /// <param name="partitions">All partitions.</param>
@@ -23,11 +23,12 @@ internal static class CopyPlanner
 
         PlacedPartition Fill(PlacedPartition partition)
         {
-            List<int> replicas = [.. partition.Replicas];
+            // A broker that was unregistered stays among the replicas, but holds nothing any more.
+            List<int> replicas = [.. partition.Replicas.Where(racks.ContainsKey)];
             while (replicas.Count < replicasCount && counts.Keys.Except(replicas).ToList() is [_, ..] free)
             {
                 var joining = free.MinBy(id => (
-                    replicas.Count(held => racks.GetValueOrDefault(held) == racks[id]),
+                    replicas.Count(held => racks[held] == racks[id]),
                     partition.RankOf(racks[id]),
                     counts[id]));
                 replicas.Add(joining);

@@ -29,6 +29,7 @@ internal static class MoreCopies
         var wanted = CopyPlanner.Plan(layout.Brokers, layout.Placed(), topics, replicasCount)
             .ToDictionary(placed => placed.Partition, placed => placed.Replicas);
         var moving = layout.Ongoing.Select(move => move.Partition).ToHashSet();
+        var registered = layout.Brokers.Select(broker => broker.Id).ToHashSet();
         var down = layout.Brokers.Where(broker => !broker.IsRunning).Select(broker => broker.Id).ToList();
         return new(
             false,
@@ -36,7 +37,8 @@ internal static class MoreCopies
                 .. from item in layout.Partitions
                    let replicas = wanted.GetValueOrDefault(item.Partition)
                    where replicas is not null
-                       && (item.Metadata.Replicas.Count < replicasCount || moving.Contains(item.Partition))
+                       && (item.Metadata.Replicas.Count(registered.Contains) < replicasCount
+                           || moving.Contains(item.Partition))
                    select new PartitionMove(
                        item.Partition.Topic,
                        item.Partition.Partition,

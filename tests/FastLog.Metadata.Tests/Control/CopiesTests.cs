@@ -196,6 +196,40 @@ public sealed class CopiesTests
         Assert.Equal(((1, null), (3, "1")), (CopiesOf(Offsets), CopiesOf(InternalTopics.TransactionState)));
     }
 
+    [Fact]
+    public void A_dedicated_controller_stores_no_default_until_a_broker_tells_what_its_file_sets()
+    {
+        _cluster = new(OptionsOf("""
+            process.roles=controller
+            node.id=9
+            listeners=CONTROLLER://localhost:9093
+            controller.listener.names=CONTROLLER
+            controller.quorum.voters=9@localhost:9093
+            """), brokers: 3);
+        Create(new NewTopic { Name = Offsets, ReplicationFactor = 1 });
+        Assert.Equal((3, null), Create("beside-old-brokers"));
+        Assert.False(Grow());
+
+        Start("", 1);
+
+        Assert.Equal((3, "2"), Create("afterwards"));
+        Assert.True(Grow());
+    }
+
+    [Fact]
+    public void A_replica_of_an_unregistered_broker_is_replaced()
+    {
+        _cluster = new(brokers: 4);
+        Create(new NewTopic { Name = Offsets, Assignments = [new(0, [1, 2, 3])] });
+        _cluster.Apply(_cluster.State.UnregisterBroker(_cluster.Image, 2, runningId: 1).Records);
+
+        Assert.True(Grow());
+        Assert.False(Grow());
+
+        var partition = _cluster.Image.FindPartition(Offsets, 0)!;
+        Assert.Equal((4, 2), (partition.AddingReplicas.Single(), partition.RemovingReplicas.Single()));
+    }
+
     private static ControllerOptions OptionsOf(string line) => ControllerOptions.From(
         new LiveBrokerConfig(BrokerConfig.Parse(ServerProperties.Parse(line), "localhost").Config));
 

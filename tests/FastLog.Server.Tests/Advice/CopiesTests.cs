@@ -45,6 +45,14 @@ public sealed class CopiesTests
         await cluster.RunAsync($"topic create lax --config {Minimum}=1");
 
         await cluster.UntilAdvisedAsync("low-min-isr", "'fastlog topic replicate --execute'");
+        await cluster.StopAsync(3);
+        await Wait.UntilAsync(() => CopiesOf(cluster, "lax").InSync == 2);
+        await cluster.RunAsync("topic replicate lax --execute", exitCode: 1);
+        Assert.Equal((2, "1"), CopiesOf(cluster, "lax"));
+
+        await cluster.StartAsync(3);
+        await Wait.UntilAsync(() => Enumerable.Range(1, 3).All(
+            id => cluster.NodeOf(id).Image.FindPartition("lax", 0)?.Isr.Length == 3));
         await cluster.RunAsync("topic replicate lax --execute");
 
         await Wait.UntilAsync(() => CopiesOf(cluster, "lax") == (3, "2"));

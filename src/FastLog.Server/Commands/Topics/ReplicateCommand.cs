@@ -56,16 +56,18 @@ internal static class ReplicateCommand
                 moves = await run.FinishAsync(moves, removesThrottle: false, cancellationToken).ConfigureAwait(false);
             }
 
-            var raised = WithLowMinimum(states, moves, count);
-            foreach (var topic in executes ? raised : [])
+            var minimums = WithLowMinimum(states, moves, count);
+            foreach (var topic in minimums.Where(topic => executes && topic.Error is null))
             {
                 ConfigChange[] change = [new(MoreCopies.InSyncKey, ConfigChangeKind.Set, $"{topic.MinInSyncReplicas}")];
                 await admin.IncrementalAlterConfigsAsync(
                     ConfigResourceType.Topic, topic.Topic, change, false, cancellationToken).ConfigureAwait(false);
             }
 
-            CommandOutput.Write(new Outcome(executes, moves.Partitions, shares, raised), isJson, WriteEnd);
-            return moves.Partitions.Any(move => move.Error is not null) ? CommandLine.FailedExitCode : 0;
+            CommandOutput.Write(new Outcome(executes, moves.Partitions, shares, minimums), isJson, WriteEnd);
+            return moves.Partitions.Any(move => move.Error is not null) || minimums.Exists(one => one.Error is not null)
+                ? CommandLine.FailedExitCode
+                : 0;
         });
         return command;
     }
@@ -76,19 +78,23 @@ internal static class ReplicateCommand
         : await Task.WhenAll(names.Distinct().Select(name => admin.DescribeTopicAsync(name, cancellationToken)))
             .ConfigureAwait(false);
 
-    // With fewer than three replicas, a minimum of two would stop a partition's writes whenever one broker is down.
+    // With fewer than three replicas in sync, a minimum of two would stop a partition's writes at the next fault, or at
+    // once. A move ends when all its replicas are in sync.
     private static List<RaisedMinimum> WithLowMinimum(
         IReadOnlyDictionary<string, IReadOnlyList<PartitionState>> topics, Reassignment moves, int replicasCount)
     {
-        var failed = moves.Partitions.Where(move => move.Error is not null).Select(move => move.Topic).ToHashSet();
+        const int Needed = MoreCopies.UsualReplicasCount;
+        var moved = moves.Partitions.Where(move => move.Error is null)
+            .ToDictionary(move => (move.Topic, move.Partition), move => move.NewReplicas.Count);
         return
         [
             .. from topic in topics
-               where !failed.Contains(topic.Key) && topic.Value.All(state =>
-                   state.InSyncReplicasMin < MoreCopies.UsualInSyncMin
-                   && Math.Max(replicasCount, state.Partition.Replicas.Count - state.RemovingReplicas.Count)
-                       >= MoreCopies.UsualReplicasCount)
-               select new RaisedMinimum(topic.Key, MoreCopies.UsualInSyncMin),
+               where topic.Value.All(state => state.InSyncReplicasMin < MoreCopies.UsualInSyncMin
+                   && Math.Max(replicasCount, state.Partition.Replicas.Count - state.RemovingReplicas.Count) >= Needed)
+               let isInSync = topic.Value.All(state =>
+                   moved.GetValueOrDefault((topic.Key, state.Partition.Index), state.Partition.Isr.Count) >= Needed)
+               select new RaisedMinimum(
+                   topic.Key, MoreCopies.UsualInSyncMin, isInSync ? null : $"fewer than {Needed} replicas are in sync"),
         ];
     }
 
@@ -99,9 +105,11 @@ internal static class ReplicateCommand
             MovesOutput.WriteEnd(new(true, outcome.Partitions), writer);
         }
 
-        foreach (var (topic, minimum) in outcome.Minimums)
+        foreach (var (topic, minimum, error) in outcome.Minimums)
         {
-            writer.WriteLine($"topic {topic} {(outcome.Executed ? "has" : "gets")} {MoreCopies.InSyncKey}={minimum}");
+            writer.WriteLine(error is null
+                ? $"topic {topic} {(outcome.Executed ? "has" : "gets")} {MoreCopies.InSyncKey}={minimum}"
+                : $"topic {topic} keeps its {MoreCopies.InSyncKey}, because {error}");
         }
 
         if (!outcome.Executed && outcome.Partitions.Count + outcome.Minimums.Count > 0)
@@ -110,7 +118,7 @@ internal static class ReplicateCommand
         }
     }
 
-    private sealed record RaisedMinimum(string Topic, int MinInSyncReplicas);
+    private sealed record RaisedMinimum(string Topic, int MinInSyncReplicas, string? Error);
 
     private sealed record Outcome(
         bool Executed,

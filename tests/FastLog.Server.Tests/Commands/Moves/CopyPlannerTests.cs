@@ -14,7 +14,7 @@ public sealed class CopyPlannerTests
         ];
         PlacedPartition[] partitions =
         [
-            new(new("one", 0), [1], 0), new(new("two", 0), [1], 0), new(new("many", 0), [1, 2, 6, 7], 0),
+            new(new("one", 0), [1], 0), new(new("two", 0), [9, 1], 0), new(new("many", 0), [1, 2, 6, 7], 0),
             new(new("other", 0), [1], 0),
         ];
 
