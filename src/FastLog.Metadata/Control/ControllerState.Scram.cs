@@ -11,7 +11,8 @@ namespace FastLog.Metadata.Control;
 public sealed partial class ControllerState
 {
     /// <summary>Gives users passwords, and takes them away. Each user is answered for himself, and all that is asked
-    /// for him is done or nothing. A user who loses his last password loses his delegation tokens too.</summary>
+    /// for him is done or nothing. A user who loses his last password loses the delegation tokens that he owns or
+    /// has requested too.</summary>
     /// <param name="image">The cluster.</param>
     /// <param name="request">What to change.</param>
     /// <param name="secret">Random bytes, kept if the cluster has no secret yet: see
@@ -56,8 +57,10 @@ public sealed partial class ControllerState
 
         if (deleted.Count > 0)
         {
-            records.AddRange(
-                TokensIn(image).Where(token => deleted.Contains(token.Owner)).Select(token => Removal(token.Id)));
+            // Who has requested a token for another owner knows its password too.
+            records.AddRange(TokensIn(image)
+                .Where(token => deleted.Contains(token.Owner) || deleted.Contains(token.Requester))
+                .Select(token => Removal(token.Id)));
         }
 
         if (records.Count > 0 && CredentialImage.FindSecret(image) is null)

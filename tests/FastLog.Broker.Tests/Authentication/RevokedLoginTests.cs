@@ -55,6 +55,19 @@ public sealed class RevokedLoginTests(SaslBroker broker) : IClassFixture<SaslBro
             ErrorCode.SaslAuthenticationFailed, SaslBroker.LogIn(late, LoginOf(token), Sha256.Name).ErrorCode);
     }
 
+    [Fact]
+    public void A_token_for_another_owner_ends_with_the_user_who_requested_it()
+    {
+        using var requester = AddAndConnect("requester", Sha256);
+        var token = CreateToken(requester, forUser: "bob");
+        using var holder = broker.Connect(LoginOf(token), Sha256.Name);
+
+        Delete("requester", Sha256);
+
+        Assert.Equal("bob", token.PrincipalName);
+        Assert.True(holder.IsClosedByBroker());
+    }
+
     [Theory]
     [InlineData(-1)]
     [InlineData(200)]
@@ -148,9 +161,15 @@ public sealed class RevokedLoginTests(SaslBroker broker) : IClassFixture<SaslBro
 
     private static void AssertServed(TestClient client) => Assert.Single(client.Send(new MetadataRequest(), 1).Brokers);
 
-    private static CreateDelegationTokenResponse CreateToken(TestClient owner)
+    private static CreateDelegationTokenResponse CreateToken(TestClient requester, string? forUser = null)
     {
-        var token = owner.Send(new CreateDelegationTokenRequest { MaxLifetimeMs = -1 }, 3);
+        var request = new CreateDelegationTokenRequest { MaxLifetimeMs = -1 };
+        if (forUser is not null)
+        {
+            (request.OwnerPrincipalType, request.OwnerPrincipalName) = ("User", forUser);
+        }
+
+        var token = requester.Send(request, 3);
         Assert.Equal(ErrorCode.None, token.ErrorCode);
         token.Hmac = token.Hmac.ToArray();
         return token;
