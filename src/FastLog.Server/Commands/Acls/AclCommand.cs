@@ -70,19 +70,16 @@ internal static class AclCommand
         command.Add(json);
         command.SetRun(async (parsed, cancellationToken) =>
         {
-            if (filters.IsEmpty(parsed))
-            {
-                throw new FormatException("specify which ACLs: --topic, --principal, ...");
-            }
-
-            var wanted = filters.From(parsed);
+            var wanted = filters.ForDeletion(parsed);
             await using var admin = address.Connect(parsed);
             var acls = await AclFilters.FindAsync(admin, wanted, cancellationToken).ConfigureAwait(false);
             if (parsed.GetValue(execute))
             {
+                // A filter also deletes an ACL that has come since the look, which the result must show.
                 foreach (var filter in wanted)
                 {
-                    await admin.DeleteAclsAsync(filter, cancellationToken).ConfigureAwait(false);
+                    var deleted = await admin.DeleteAclsAsync(filter, cancellationToken).ConfigureAwait(false);
+                    acls = [.. acls.Union(deleted)];
                 }
             }
 

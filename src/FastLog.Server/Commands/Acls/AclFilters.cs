@@ -64,6 +64,26 @@ internal sealed class AclFilters
             ];
     }
 
+    /// <summary>The same for a deletion, which neither means all ACLs by default nor ignores an option.</summary>
+    /// <exception cref="FormatException">Something is missing, or makes no sense.</exception>
+    public IReadOnlyList<AclFilter> ForDeletion(ParseResult parsed)
+    {
+        if (IsEmpty(parsed))
+        {
+            throw new FormatException("specify which ACLs: --topic, --principal, ...");
+        }
+
+        var resources = _resources.From(parsed);
+        if (parsed.GetValue(_matching) && resources.Count == 0)
+        {
+            throw new FormatException("--matching needs a resource to match, such as --topic orders");
+        }
+
+        return _resources.IsPrefixed(parsed) && resources is [(AclResourceType.Cluster, _)]
+            ? throw new FormatException("the cluster has no prefixed ACLs: leave out --prefixed to delete its ACLs")
+            : From(parsed);
+    }
+
     /// <summary>The ACLs that filters mean, each once.</summary>
     public static async Task<IReadOnlyList<AclBinding>> FindAsync(
         AdminClient admin, IEnumerable<AclFilter> filters, CancellationToken cancellationToken)

@@ -11,9 +11,10 @@ internal static class AclWords
     /// <summary>An operation as Kafka's tools take it: in any case, with or without underscores.</summary>
     /// <exception cref="FormatException">There is no such operation.</exception>
     public static AclOperation Operation(string text) =>
-        Enum.TryParse<AclOperation>(
-            text.Replace("_", "", StringComparison.Ordinal), ignoreCase: true, out var operation)
-        && operation > AclOperation.Any && Enum.IsDefined(operation) && !char.IsAsciiDigit(text[0])
+        // Enum.TryParse would also take numbers, and read "Read,Write" as Alter.
+        Operations().FirstOrDefault(known => $"{known}".Equals(
+            text.Replace("_", "", StringComparison.Ordinal), StringComparison.OrdinalIgnoreCase))
+        is > AclOperation.Any and var operation
             ? operation
             : throw new FormatException(
                 $"--operation {text}: unknown operation (expected one of {string.Join(", ", Operations())})");

@@ -35,7 +35,7 @@ internal sealed class MirrorOptions(bool needsSource)
     private readonly Option<short?> _replicationFactor = Of<short?>(
         "--replication-factor",
         "N",
-        "The replication factor of new mirrored topics. Default: the same as at the source, "
+        "The replication factor of new mirrored topics. Default: 3, or the source's if that is higher, "
         + "limited to the number of brokers.");
 
     private readonly Option<long?> _throttle =
@@ -44,8 +44,8 @@ internal sealed class MirrorOptions(bool needsSource)
     private readonly Option<bool?> _topicConfigs = Of<bool?>(
         "--topic-configs", "true|false", "Whether to mirror topic configs: true (the default) or false.");
 
-    private readonly Option<bool?> _groups =
-        Of<bool?>("--groups", "true|false", "Whether to mirror group offsets: true (the default) or false.");
+    private readonly Option<bool?> _groups = Of<bool?>(
+        "--groups", "true|false", "Whether to mirror group offsets and configs: true (the default) or false.");
 
     private readonly Option<bool?> _acls =
         Of<bool?>("--acls", "true|false", "Whether to mirror ACLs: true (the default) or false.");
@@ -67,12 +67,18 @@ internal sealed class MirrorOptions(bool needsSource)
     public (MirrorSettings Settings, MirrorChange Change) Read(ParseResult parsed, MirrorDescription? existing)
     {
         var old = existing is null ? Defaults : MirrorSettings.In(existing.Notes);
+        var configs = (parsed.GetValue(_configs) ?? []).Select(ConfigOf).Distinct().ToList();
+        if (configs.CountBy(config => config.Key).FirstOrDefault(key => key.Value > 1).Key is { } twice)
+        {
+            throw new FormatException($"--config {twice} is given with different values: choose one");
+        }
+
         var settings = new MirrorSettings
         {
             Topics = parsed.GetValue(_topics) ?? old.Topics,
             IsPatternGiven = parsed.GetValue(_topics) is not null || old.IsPatternGiven,
             Exclude = parsed.GetValue(_exclude) ?? old.Exclude,
-            Configs = (parsed.GetValue(_configs) ?? []).Select(ConfigOf).UnionBy(old.Configs, config => config.Key)
+            Configs = configs.UnionBy(old.Configs, config => config.Key)
                 .Where(config => config.Value.Length > 0).ToDictionary(),
             ReplicationFactor = parsed.GetValue(_replicationFactor) ?? old.ReplicationFactor,
             TopicConfigs = parsed.GetValue(_topicConfigs) ?? old.TopicConfigs,

@@ -37,6 +37,9 @@ internal static class RecoverMetadataCommand
                 Overrides = parsed.GetValue(overrides)!,
                 IsFromEnvironment = parsed.GetValue(fromEnvironment),
             });
+
+            // A misspelt key would otherwise choose another directory without a word.
+            StorageCommand.Tell(settings.Warnings);
             var recovery = await MetadataRecovery
                 .RunAsync(settings.Config, new PosixFileSystem(), TimeProvider.System, parsed.GetValue(execute))
                 .ConfigureAwait(false);

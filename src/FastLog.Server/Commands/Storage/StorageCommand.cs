@@ -32,12 +32,17 @@ internal static class StorageCommand
     internal static BrokerConfig Read(FileInfo file)
     {
         var (config, warnings) = NodeSettings.Read(new(file.FullName));
+        Tell(warnings);
+        return config;
+    }
+
+    /// <summary>Prints the warnings about a configuration on stderr.</summary>
+    internal static void Tell(IEnumerable<string> warnings)
+    {
         foreach (var warning in warnings)
         {
             Console.Error.WriteLine($"fastlog: {warning}");
         }
-
-        return config;
     }
 
     private static Command Info()

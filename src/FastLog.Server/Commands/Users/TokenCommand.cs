@@ -140,6 +140,15 @@ internal static class TokenCommand
         };
         var server = ClientCommand.BootstrapServer();
         var command = new Command(name, description) { id, period, server };
+        command.Validators.Add(result =>
+        {
+            // Brokers read every negative period as the default, which ends a token at once.
+            if (result.GetResult(period) is { Implicit: false, Tokens: [var given] }
+                && given.Value.StartsWith('-') && given.Value != "-1")
+            {
+                result.AddError("--period-ms cannot be negative: give the time from now, or leave it out");
+            }
+        });
         command.SetRun(async (parsed, cancellationToken) =>
         {
             await using var admin = ClientCommand.Connect(parsed);

@@ -42,6 +42,8 @@ public sealed class AclCommandTests
     [InlineData("--allow-principal alice")]
     [InlineData("--allow-principal alice --topic orders --operation Fly")]
     [InlineData("--allow-principal alice --topic orders --operation 3")]
+    [InlineData("--allow-principal alice --topic orders --operation +3")]
+    [InlineData("--allow-principal alice --topic orders --operation Read,Write")]
     [InlineData("--allow-principal alice --consumer --topic orders")]
     [InlineData("--allow-principal alice --producer")]
     [InlineData("--deny-principal alice --producer --topic orders")]
@@ -66,6 +68,21 @@ public sealed class AclCommandTests
         Assert.False(Assert.Single(filters.From(Line("--topic orders"))).Matches(all));
         Assert.True(Assert.Single(filters.From(Line("--topic orders --matching"))).Matches(all));
         Assert.Throws<FormatException>(() => filters.From(Line("--topic orders --matching --prefixed")));
+    }
+
+    [Theory]
+    [InlineData("", "specify which ACLs")]
+    [InlineData("--principal alice --matching", "needs a resource")]
+    [InlineData("--cluster --prefixed", "no prefixed ACLs")]
+    [InlineData("--topic orders --operation Read,Write", "unknown operation")]
+    public void A_deletion_neither_guesses_nor_ignores_an_option(string line, string cause)
+    {
+        var filters = new AclFilters();
+        var command = new Command("any");
+        filters.AddTo(command);
+        var parsed = new RootCommand("test") { command }.Parse("any " + line);
+
+        Assert.Contains(cause, Assert.Throws<FormatException>(() => filters.ForDeletion(parsed)).Message);
     }
 
     [Fact]
