@@ -100,7 +100,7 @@ internal sealed class AclRules(MirrorView view, Dictionary<AclResourceType, Resi
             }
             else if (owner == Owner.Source && (isRevoked || isNew))
             {
-                var isReplaced = isRevoked && alike[WithoutResource(acl)].Any(one => AclScope.Includes(one, acl));
+                var isReplaced = isRevoked && IsAtSourceInSomeForm(acl);
                 differences.Add(new AclDifference(acl, isNew) { IsReplaced = isReplaced });
             }
             else if (concernsSource && !theirs.Contains(acl) && (wasShared || (isReversed && owner == Owner.Source)))
@@ -122,12 +122,34 @@ internal sealed class AclRules(MirrorView view, Dictionary<AclResourceType, Resi
             }
         }
 
+        // What cannot be listed still belongs to the source while no topic has moved. Taking rights away must not wait.
+        if (residents.GetValueOrDefault(AclResourceType.Topic)?.Here.Count == 0)
+        {
+            var brought = here.Where(acl => IsUnread(acl) && AclScope.IsGrant(acl) && noted.ContainsKey($"{acl}"))
+                .ToLookup(IsAtSourceInSomeForm);
+            var denials = source.Where(acl => IsUnread(acl) && !AclScope.IsGrant(acl) && !isFromHere(acl)).Except(ours);
+            differences.AddRange(brought[false].Select(acl => new AclDifference(acl, IsAtSource: false)));
+            differences.AddRange(denials.SelectMany(denial => Against([.. brought[true]], denial)).Except(ours)
+                .Select(acl => new AclDifference(acl, IsAtSource: true)));
+        }
+
         return (differences, notes);
+
+        bool IsUnread(AclBinding acl) => !residents.ContainsKey(acl.ResourceType);
+
+        bool IsAtSourceInSomeForm(AclBinding acl) =>
+            alike[WithoutResource(acl)].Any(one => AclScope.Includes(one, acl));
 
         // The mirror narrows only what it has brought, and only until a switch makes applications here depend on it.
         bool Stays(AclBinding acl) => isFromHere(acl) || (ours.Contains(acl)
             && (!noted.ContainsKey($"{acl}") || isReversed || OwnerOf(acl) is Owner.Here or Owner.Both));
     }
+
+    // A wide denial could lock this cluster's own applications out, so it goes only as far as the copied grants do.
+    private static IEnumerable<AclBinding> Against(List<AclBinding> grants, AclBinding denial) =>
+        NamesOne(denial) || grants.Exists(grant => AclScope.Includes(grant, denial))
+            ? [denial]
+            : AclScope.Within(grants, denial);
 
     private static AclBinding WithoutResource(AclBinding acl) =>
         acl with { ResourceName = "", PatternType = AclPatternType.Literal };

@@ -13,8 +13,11 @@ internal sealed class AclScope(MirrorSettings settings, Dictionary<AclResourceTy
     /// <summary>Each copy takes a note, and the groups and a switch need most of a mirror's notes.</summary>
     public const int LiteralsMax = 25_000;
 
+    /// <summary>Whether this cluster has topics of its own, beside those that every cluster has.</summary>
+    public bool HasOwnTopics => OwnOf(AclResourceType.Topic).Any();
+
     /// <summary>Whether the mirror chooses every topic, and this cluster has none of its own.</summary>
-    public bool IsWholeCluster => settings.SelectsEvery("") && !OwnOf(AclResourceType.Topic).Any();
+    public bool IsWholeCluster => settings.SelectsEvery("") && !HasOwnTopics;
 
     /// <summary>The ACLs that this cluster is to have, and what the operator should know of those that changed.
     /// </summary>
@@ -61,7 +64,12 @@ internal sealed class AclScope(MirrorSettings settings, Dictionary<AclResourceTy
             ? AclRules.NamesOne(other) && acl.ResourceName == other.ResourceName
             : PrefixOf(other).StartsWith(PrefixOf(acl), StringComparison.Ordinal));
 
-    private static bool IsGrant(AclBinding acl) => acl.Permission == AclPermissionType.Allow;
+    /// <summary>A denial, limited to the resources of each grant that it includes.</summary>
+    public static IEnumerable<AclBinding> Within(List<AclBinding> grants, AclBinding denial) => grants
+        .Where(grant => Includes(denial, grant))
+        .Select(grant => denial with { ResourceName = grant.ResourceName, PatternType = grant.PatternType });
+
+    public static bool IsGrant(AclBinding acl) => acl.Permission == AclPermissionType.Allow;
 
     private static bool IsWildcard(AclBinding acl) =>
         acl is { PatternType: AclPatternType.Literal, ResourceName: AclBinding.Wildcard };
@@ -99,17 +107,20 @@ internal sealed class AclScope(MirrorSettings settings, Dictionary<AclResourceTy
             || OwnOf(acl.ResourceType).Any(name => name.StartsWith(PrefixOf(acl), StringComparison.Ordinal));
     }
 
-    // Every cluster has internal topics, so they do not make it somebody else's.
     private IEnumerable<string> OwnOf(AclResourceType type) =>
-        residents[type].Own.Where(name => type != AclResourceType.Topic || !InternalTopics.Contains(name));
+        residents[type].Own.Where(name => type != AclResourceType.Topic || !IsOfEveryCluster(name));
+
+    // The coordinators' topics do not make a cluster somebody else's, nor does a registry that the mirror is to fill.
+    // Iceberg's catalog does: who may write to it can have any topic copied to the warehouse.
+    private bool IsOfEveryCluster(string topic) => topic == InternalTopics.Schemas
+        ? settings.Selects(topic)
+        : topic != InternalTopics.Tables && InternalTopics.Contains(topic);
 
     private List<AclBinding> PartsOf(AclBinding acl, List<AclBinding> grants)
     {
         var names = residents[acl.ResourceType];
         var literals = names.Copied.Except(names.Own).Where(name => name != AclBinding.Wildcard)
             .Select(name => acl with { ResourceName = name, PatternType = AclPatternType.Literal });
-        var granted = grants.Where(grant => !IsGrant(acl) && grant.ResourceType == acl.ResourceType)
-            .Select(grant => acl with { ResourceName = grant.ResourceName, PatternType = grant.PatternType });
-        return [.. literals.Union(granted).Where(part => Includes(acl, part))];
+        return [.. literals.Where(part => Includes(acl, part)).Union(IsGrant(acl) ? [] : Within(grants, acl))];
     }
 }

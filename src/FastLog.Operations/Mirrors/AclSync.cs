@@ -79,6 +79,42 @@ internal sealed class AclSync(MirrorLink link, Func<string, bool> isCopying)
         }
     }
 
+    /// <summary>Why a list of transactional ids may lack some; null if it is complete. Brokers leave out those of a
+    /// partition without a leader, or with a new one, and do not say so.</summary>
+    /// <param name="before">The partitions of the coordinators' topic before the listing.</param>
+    /// <param name="after">The same after it.</param>
+    public static string? FindGap(IReadOnlyList<PartitionMetadata> before, IReadOnlyList<PartitionMetadata> after) => (
+        from partition in after
+        where partition.LeaderId < 0
+            || (before.ElementAtOrDefault(partition.Index) ?? partition).LeaderId != partition.LeaderId
+        select $"{InternalTopics.TransactionState}-{partition.Index} "
+            + (partition.LeaderId < 0 ? "has no leader" : "has just changed its leader")).FirstOrDefault();
+
+    /// <returns>A cluster's transactional ids, and whether it shows the topic that proves them complete.</returns>
+    private static async Task<(HashSet<string> Ids, bool IsProven)> ListProducersAsync(
+        AdminClient admin, string side, CancellationToken cancellationToken)
+    {
+        var before = await PartitionsAsync().ConfigureAwait(false);
+        var listed = await admin.ListTransactionsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
+        var after = await PartitionsAsync().ConfigureAwait(false);
+        if (FindGap(before ?? [], after ?? []) is { } gap)
+        {
+            throw new KafkaException(ErrorCode.CoordinatorNotAvailable, $"{side}, {gap}");
+        }
+
+        return ([.. listed.Select(one => one.TransactionalId)], after is not null);
+
+        Task<IReadOnlyList<PartitionMetadata>?> PartitionsAsync() =>
+            InternalTopics.PartitionsAsync(admin, InternalTopics.TransactionState, cancellationToken);
+    }
+
+    /// <summary>The grants on one type of resources that the mirror has made here.</summary>
+    private static List<AclBinding> BroughtOf(MirrorView view, List<AclBinding> acls, AclResourceType type)
+    {
+        var noted = MirrorNotes.Acls.Of(view.Mirror);
+        return acls.FindAll(acl => acl.ResourceType == type && AclScope.IsGrant(acl) && noted.ContainsKey($"{acl}"));
+    }
+
     private static async Task NameFailureAsync(AclDifference difference, Task changing)
     {
         try
@@ -118,10 +154,11 @@ internal sealed class AclSync(MirrorLink link, Func<string, bool> isCopying)
         };
 
         var residents = new Dictionary<AclResourceType, Residents> { [AclResourceType.Topic] = topics };
-        var isWhole = new AclScope(view.Settings, residents).IsWholeCluster;
-        var (hasSwitched, hasOwn) = (
-            switched.Count > 0 || (view.IsReversed && topics.Here.Count > 0),
-            !topics.Own.All(InternalTopics.Contains));
+        var scope = new AclScope(view.Settings, residents);
+        var (isWhole, hasOwn) = (scope.IsWholeCluster, scope.HasOwnTopics);
+        var hasSwitched = switched.Count > 0 || (view.IsReversed && topics.Here.Count > 0);
+        var native = topics.Own.Except(local.Topics
+            .Where(topic => topic.SourceClusterId == view.Mirror.SourceClusterId).Select(topic => topic.Name));
         List<Difference> unread = [];
         await AddAsync(
             AclResourceType.TransactionalId,
@@ -132,7 +169,7 @@ internal sealed class AclSync(MirrorLink link, Func<string, bool> isCopying)
             AclResourceType.Group,
             "groups",
             isNeeded: topics.Here.Count > 0 || !isWhole,
-            () => FindReadersAsync(topics, acls, cancellationToken)).ConfigureAwait(false);
+            () => FindReadersAsync(view, topics, [.. native], acls, cancellationToken)).ConfigureAwait(false);
         return (residents, unread);
 
         async Task AddAsync(AclResourceType type, string name, bool isNeeded, Func<Task<Residents>> find)
@@ -156,24 +193,14 @@ internal sealed class AclSync(MirrorLink link, Func<string, bool> isCopying)
     private async Task<Residents> FindProducersAsync(
         MirrorView view, List<AclBinding> acls, bool hasSwitched, bool hasOwn, CancellationToken cancellationToken)
     {
-        var listed = await link.Here.ListTransactionsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
-        var partitions = await InternalTopics
-            .PartitionsAsync(link.Here, InternalTopics.TransactionState, cancellationToken).ConfigureAwait(false);
-        if (partitions?.FirstOrDefault(partition => partition.LeaderId < 0) is { } offline)
-        {
-            throw new KafkaException(
-                ErrorCode.CoordinatorNotAvailable, $"{InternalTopics.TransactionState}-{offline.Index} has no leader");
-        }
-
-        var here = listed.Select(one => one.TransactionalId).ToHashSet();
+        var (here, _) = await ListProducersAsync(link.Here, "here", cancellationToken).ConfigureAwait(false);
         var named = acls.FindAll(acl => acl.ResourceType == AclResourceType.TransactionalId);
+        var brought = BroughtOf(view, acls, AclResourceType.TransactionalId);
         var there = (hasOwn && here.Count > 0) || !named.TrueForAll(AclRules.NamesOne)
-            ? await ListSourceProducersAsync(cancellationToken).ConfigureAwait(false)
+            ? await ListSourceProducersAsync(brought, cancellationToken).ConfigureAwait(false)
             : [];
 
         // An application of the source that has run here with a copied ACL, as in a drill, keeps that ACL.
-        var noted = MirrorNotes.Acls.Of(view.Mirror);
-        var brought = named.FindAll(acl => acl.Permission == AclPermissionType.Allow && noted.ContainsKey($"{acl}"));
         var moved = here.Intersect(there).Where(id => brought.Exists(acl => AclRules.Covers(acl, [id])));
         var atSource = named.Select(acl => acl.ResourceName).Where(id => view.IsReversed || !here.Contains(id));
         return new(hasSwitched ? here : [], [.. atSource])
@@ -183,13 +210,16 @@ internal sealed class AclSync(MirrorLink link, Func<string, bool> isCopying)
         };
     }
 
-    private async Task<HashSet<string>> ListSourceProducersAsync(CancellationToken cancellationToken)
+    private async Task<HashSet<string>> ListSourceProducersAsync(
+        List<AclBinding> brought, CancellationToken cancellationToken)
     {
         try
         {
-            var listed = await link.Source.ListTransactionsAsync(cancellationToken: cancellationToken)
-                .ConfigureAwait(false);
-            return [.. listed.Select(one => one.TransactionalId)];
+            var (ids, isProven) =
+                await ListProducersAsync(link.Source, "at the source", cancellationToken).ConfigureAwait(false);
+
+            // Only a list that is known to be complete shows that an id is gone.
+            return isProven ? ids : [.. ids, .. brought.Where(AclRules.NamesOne).Select(acl => acl.ResourceName)];
         }
         catch (KafkaException e) when (e.ErrorCode == ErrorCode.UnsupportedVersion)
         {
@@ -198,8 +228,17 @@ internal sealed class AclSync(MirrorLink link, Func<string, bool> isCopying)
         }
     }
 
+    /// <param name="view">The mirror.</param>
+    /// <param name="topics">The topics.</param>
+    /// <param name="native">Those of this cluster's own that no other mirror has brought from the same source.</param>
+    /// <param name="acls">The ACLs of both sides.</param>
+    /// <param name="cancellationToken">Gives up.</param>
     private async Task<Residents> FindReadersAsync(
-        Residents topics, List<AclBinding> acls, CancellationToken cancellationToken)
+        MirrorView view,
+        Residents topics,
+        HashSet<string> native,
+        List<AclBinding> acls,
+        CancellationToken cancellationToken)
     {
         var listed = await GroupDirectory.ListAsync(link.Here, cancellationToken).ConfigureAwait(false);
         var (read, problems) = await listed
@@ -214,10 +253,13 @@ internal sealed class AclSync(MirrorLink link, Func<string, bool> isCopying)
             throw new KafkaException(ErrorCode.CoordinatorNotAvailable, problem);
         }
 
-        var ofCopies = ReadersOf(topics.AtSource);
+        // Offsets in a copy do not make a group of this cluster the source's. A group that came with a copied ACL keeps
+        // that ACL, also if it reads a topic of this cluster in a drill.
+        var (ofCopies, brought) = (ReadersOf(topics.AtSource), BroughtOf(view, acls, AclResourceType.Group));
+        var unmoved = ReadersOf(native).Where(id => !brought.Exists(acl => AclRules.Covers(acl, [id])));
         return new(ReadersOf(topics.Here), ofCopies)
         {
-            Own = [.. ReadersOf(topics.Own).Except(ofCopies)],
+            Own = [.. ReadersOf(topics.Own).Except(ofCopies), .. unmoved],
             Copied = [.. ofCopies.Where(id => there?.Find(id) is not null)],
         };
 

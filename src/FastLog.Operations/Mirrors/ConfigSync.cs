@@ -22,8 +22,7 @@ internal sealed class ConfigSync(MirrorLink link, Func<string, bool> isCopying)
             (await link.Here.ListTopicsAsync(cancellationToken).ConfigureAwait(false)).ToDictionary(one => one.Name));
         foreach (var names in view.Followed.Select(topic => topic.Name).Chunk(TopicsAtOnceMax))
         {
-            differences.AddRange(
-                await CompareAsync(names, view.Settings, copies, cancellationToken).ConfigureAwait(false));
+            differences.AddRange(await CompareAsync(names, view, copies, cancellationToken).ConfigureAwait(false));
         }
 
         return new Comparison(differences, ApplyAsync);
@@ -45,10 +44,11 @@ internal sealed class ConfigSync(MirrorLink link, Func<string, bool> isCopying)
 
     private async Task<List<Difference>> CompareAsync(
         string[] names,
-        MirrorSettings settings,
+        MirrorView view,
         Lazy<Task<Dictionary<string, TopicMetadata>>> copies,
         CancellationToken cancellationToken)
     {
+        var settings = view.Settings;
         var keys = TopicRules.KeysOf(settings);
         var theirs = settings.TopicConfigs
             ? await link.Source.DescribeTopicConfigsAsync(names, keys, cancellationToken).ConfigureAwait(false)
@@ -71,6 +71,7 @@ internal sealed class ConfigSync(MirrorLink link, Func<string, bool> isCopying)
             var here = ours.GetValueOrDefault(topic.Name)
                 ?? await TopicSync.ConfigsAsync(link.Here, topic.Name, cancellationToken).ConfigureAwait(false);
             var differences = found[topic.Index] = TopicRules.CompareConfigs(topic.Name, there, here, settings);
+            differences.AddRange(TopicRules.NoticeOfSchemas(topic.Name, there, view));
             if (TopicRules.HasLowerMinimum(there, here, settings)
                 && (await copies.Value.ConfigureAwait(false)).GetValueOrDefault(topic.Name) is { } copy)
             {

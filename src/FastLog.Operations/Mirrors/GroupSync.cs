@@ -4,7 +4,7 @@ using FastLog.Protocol;
 
 namespace FastLog.Operations.Mirrors;
 
-/// <summary>Lets the offsets of groups follow the source, whether or not they have members there.</summary>
+/// <summary>Lets the offsets and configs of groups follow the source, whether or not they have members there.</summary>
 /// <param name="link">The clusters.</param>
 /// <param name="isCopying">Whether a topic is still copied. It is asked right before each commit.</param>
 internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
@@ -128,7 +128,9 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
             .ConfigureAwait(false);
         differences.AddRange(Difference.Unread(here.Gaps.Concat(unread).Select(problem => $"here, {problem}")));
         differences.AddRange(look.Sides.Notices);
-        return new Comparison([.. differences, .. DifferencesOf(findings)], ApplyAsync);
+        var configs = await new GroupConfigSync(link, isCopying).CompareAsync(groups, here, view, cancellationToken)
+            .ConfigureAwait(false);
+        return new Comparison([.. differences, .. DifferencesOf(findings), .. configs.Differences], ApplyAsync);
 
         async Task AddAsync(GroupPositions source) =>
             (await FindAsync(source, [.. sure[source.Id]], look, cancellationToken).ConfigureAwait(false))
@@ -139,7 +141,13 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
             var failures = await here.ForEachAsync(
                 findings, one => one.Group, one => one.ApplyAsync?.Invoke() ?? Task.CompletedTask, cancellationToken)
                 .ConfigureAwait(false);
-            return [.. differences, .. DifferencesOf(findings.Where(one => one.Stays)), .. Difference.Of(failures)];
+            return
+            [
+                .. differences,
+                .. DifferencesOf(findings.Where(one => one.Stays)),
+                .. Difference.Of(failures),
+                .. await configs.ApplyAsync().ConfigureAwait(false),
+            ];
         }
 
         static IEnumerable<Difference> DifferencesOf(IEnumerable<Finding> some) =>

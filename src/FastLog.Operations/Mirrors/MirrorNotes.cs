@@ -24,6 +24,10 @@ public sealed class MirrorNotes(string prefix)
     /// <summary>As TOPIC/GROUP: the <see cref="GroupNote"/> of offsets that were copied.</summary>
     internal static MirrorNotes Groups { get; } = new("group.");
 
+    /// <summary>As KEY/GROUP: the mirror has set that config of the group, and removes it when the source does.
+    /// </summary>
+    internal static MirrorNotes GroupConfigs { get; } = new("group-config.");
+
     /// <summary>As TOPIC/PARTITION/TOPIC-ID/FIRST/END: offsets at which the copy may have no records.</summary>
     internal static MirrorNotes Gaps { get; } = new("gap.");
 

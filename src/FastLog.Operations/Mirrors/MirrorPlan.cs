@@ -95,6 +95,11 @@ public sealed class MirrorPlan
             await plan.DropRefusedAsync(cancellationToken).ConfigureAwait(false);
         }
 
+        plan.Notices.AddRange(
+            from topic in plan._takenOver
+            from cut in topic.Value.Offsets.Index()
+            where cut.Item == 0 && plan._ends[new(topic.Key, cut.Index)] > 0
+            select $"all records of {topic.Key}-{cut.Index} are truncated here, and the source's are copied again");
         await plan.FindGroupsAsync(cancellationToken).ConfigureAwait(false);
         await plan.WarnOfRestartsAsync(cancellationToken).ConfigureAwait(false);
         return plan;

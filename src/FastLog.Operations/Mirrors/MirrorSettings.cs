@@ -28,14 +28,15 @@ public sealed record MirrorSettings
     /// <summary>Topic configs that count here in place of the source's.</summary>
     public IReadOnlyDictionary<string, string> Configs { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>The replicas of new topics; null for as many as at the source, if there are enough brokers.</summary>
+    /// <summary>The replicas of new topics; null for three, or the source's if more, as far as the brokers allow.
+    /// </summary>
     public short? ReplicationFactor { get; init; }
 
     /// <summary>Whether the configs of topics follow.</summary>
     [JsonInclude]
     internal bool TopicConfigs { get; init; } = true;
 
-    /// <summary>Whether the offsets of groups follow.</summary>
+    /// <summary>Whether the offsets and configs of groups follow.</summary>
     public bool Groups { get; init; } = true;
 
     /// <summary>Whether ACLs follow.</summary>

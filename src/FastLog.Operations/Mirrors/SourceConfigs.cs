@@ -21,6 +21,9 @@ internal static class SourceConfigs
     private static readonly string[] TimestampBounds =
         ["message.timestamp.before.max.ms", "message.timestamp.after.max.ms"];
 
+    private static readonly string[] ValidationFlags =
+        ["confluent.key.schema.validation", "confluent.value.schema.validation"];
+
     // How a source behaves that does not know a key. This cluster's default may be stricter.
     private static readonly Dictionary<string, string> IfUnknown = new()
     {
@@ -47,7 +50,14 @@ internal static class SourceConfigs
 
     // What is kept and what is accepted. The source's defaults count too: a shorter one here would delete history.
     private static string[] Effective =>
-        [.. Retention, "max.message.bytes", "compression.type", "message.timestamp.type", .. TimestampBounds];
+    [
+        .. Retention, "max.message.bytes", "compression.type", "message.timestamp.type", .. TimestampBounds,
+        .. ValidationFlags, "confluent.key.subject.name.strategy", "confluent.value.subject.name.strategy",
+    ];
+
+    /// <summary>Whether a topic with these configs refuses records without a registered schema.</summary>
+    public static bool ValidatesSchemas(Dictionary<string, string> configs) =>
+        ValidationFlags.Any(flag => AreSame(configs.GetValueOrDefault(flag), "true"));
 
     public static Dictionary<string, string> Of(IReadOnlyList<ConfigEntry> source)
     {

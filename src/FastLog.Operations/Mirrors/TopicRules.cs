@@ -10,6 +10,7 @@ internal static class TopicRules
     public const string MinInSync = "min.insync.replicas";
 
     private const string Tiered = "remote.storage.enable";
+    private const int UsualFactor = 3;
 
     private static readonly Dictionary<string, string> Endless =
         new() { ["retention.ms"] = "-1", ["retention.bytes"] = "-1" };
@@ -70,6 +71,20 @@ internal static class TopicRules
         return differences;
     }
 
+    /// <summary>Says so if a copy will validate schema ids against a registry that gets none of the source's schemas.
+    /// <see cref="SchemaSync"/> speaks of a source that has them in a topic.</summary>
+    public static List<Difference> NoticeOfSchemas(string topic, IReadOnlyList<ConfigEntry> source, MirrorView view) =>
+        !view.SourceTopics.ContainsKey(InternalTopics.Schemas)
+        && SourceConfigs.ValidatesSchemas(Configs(source, view.Settings))
+            ?
+            [
+                new(
+                    $"topic {topic} validates schema ids, but the source has no {InternalTopics.Schemas} to copy: "
+                    + "import its schemas into the registry here, or the topic will refuse its producers' records",
+                    DifferenceKind.Notice),
+            ]
+            : [];
+
     /// <summary>The accepted changes that would delete records if they came without the refused ones: retention
     /// without its cleanup policy, or a policy without its retention.</summary>
     public static List<ConfigDifference> Withheld(
@@ -118,11 +133,14 @@ internal static class TopicRules
             .Select(config => new ConfigChange(config.Key, ConfigChangeKind.Set, config.Value)),
     ];
 
-    /// <summary>A new copy. It keeps all records unless the source's configs are known and say otherwise.</summary>
+    /// <summary>A new copy. It keeps all records unless the source's configs are known and say otherwise. Unless
+    /// a factor was chosen, it has three replicas or the source's if those are more, as far as the brokers allow.
+    /// </summary>
     public static NewMirroredTopic CopyOf(
         TopicMetadata topic, IReadOnlyList<ConfigEntry> source, MirrorSettings settings, int brokersCount)
     {
-        var replicasCount = settings.ReplicationFactor ?? (short)Math.Clamp(ReplicasOf(topic), 1, brokersCount);
+        var replicasCount = settings.ReplicationFactor
+            ?? (short)Math.Clamp(brokersCount, 1, Math.Max(ReplicasOf(topic), UsualFactor));
         var configs = FirstConfigs(topic.Name, source, settings);
         if (Math.Min(MinimumOf(source), replicasCount) is > 1 and var count)
         {

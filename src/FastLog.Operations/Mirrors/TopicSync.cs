@@ -41,7 +41,9 @@ internal sealed class TopicSync(MirrorLink link)
         Dictionary<string, long[]> cuts,
         CancellationToken cancellationToken)
     {
-        var brokers = await link.Here.DescribeBrokersAsync(cancellationToken).ConfigureAwait(false);
+        // A broker that is down counts, as it will be back.
+        var brokersCount = (await link.Here.DescribeBrokersAsync(cancellationToken).ConfigureAwait(false))
+            .Count(broker => !broker.IsCordoned);
         ConcurrentDictionary<string, IReadOnlyList<ConfigEntry>> configs = [];
         var problems = await MirrorLink.ForEachAsync(
             topics.Select(topic => topic.Name).Where(_ => settings.TopicConfigs),
@@ -56,7 +58,7 @@ internal sealed class TopicSync(MirrorLink link)
                 {
                     CutOffsets = offsets,
                 }
-                : TopicRules.CopyOf(topic, source, settings, brokers.Count);
+                : TopicRules.CopyOf(topic, source, settings, brokersCount);
         });
         return (copies, problems);
     }

@@ -77,6 +77,35 @@ public sealed class MirrorScopeTests : TwoSites
     }
 
     [Fact]
+    public async Task A_group_of_this_cluster_stays_its_own_when_it_also_has_offsets_in_a_copy()
+    {
+        await StartAsync(Secured, Secured);
+        await Here.WriteAsync(1, "payroll");
+        await Task.WhenAll(Here.CommitAsync(1, "payroll"), Source.CommitAsync(2));
+        await Here.MirrorAsync(Source);
+        await Here.UntilCommittedAsync(2);
+
+        await Source.Admin.CreateAclsAsync([Group("g"), Group("*"), Read("t")]);
+
+        await Here.UntilNoticeAsync($"'{Group("g")}'");
+        await Here.UntilAclsAsync(Read("t"));
+    }
+
+    [Fact]
+    public async Task A_copied_group_keeps_its_right_when_it_also_reads_a_topic_of_this_cluster()
+    {
+        await StartMirroringAsync(Secured, Secured);
+        await Task.WhenAll(Source.CommitAsync(2), Source.Admin.CreateAclsAsync([Group("g")]));
+        await Task.WhenAll(Here.UntilCommittedAsync(2), Here.UntilAclsAsync(Group("g")));
+
+        await Here.WriteAsync(1, "payroll");
+        await Here.CommitAsync(1, "payroll");
+        await Here.UntilComparedAsync();
+
+        Assert.Equal([Group("g")], await Here.Admin.DescribeAclsAsync(new()));
+    }
+
+    [Fact]
     public async Task A_wildcard_that_the_operator_has_added_here_stays()
     {
         await StartAsync(Secured, Secured);

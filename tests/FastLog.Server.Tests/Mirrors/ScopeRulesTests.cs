@@ -31,6 +31,64 @@ public sealed class ScopeRulesTests
         Assert.Equal([Read("*")], scope.Narrow([Read("*"), Read("_schemas")], _ => false).Wanted);
     }
 
+    [Theory]
+    [InlineData("_fastlog_tables", "")]
+    [InlineData("_schemas", "_schemas")]
+    public void A_catalog_or_registry_that_is_not_copied_belongs_to_this_cluster(string own, string exclude)
+    {
+        var scope = new AclScope(
+            new() { Exclude = exclude },
+            new() { [AclResourceType.Topic] = new([], ["t"]) { Copied = ["t"], Own = [own] } });
+
+        Assert.Equal([Read("t")], scope.Narrow([Read("*"), Prefixed("_")], _ => false).Wanted);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Rights_are_taken_away_while_groups_cannot_be_listed_unless_a_topic_has_moved(bool hasMoved)
+    {
+        AclBinding[] brought = [Group("revoked"), Group("narrowed"), Denied(Group("pardoned"))];
+        var notes = brought.ToDictionary(acl => MirrorNotes.Acls.Set($"{acl}").Key, _ => "");
+        MirrorDescription mirror = new("m", "", "a", new Dictionary<string, string?>(), 0, false, notes, []);
+        var rules = new AclRules(
+            new(mirror, new Dictionary<string, TopicMetadata>()),
+            new() { [AclResourceType.Topic] = new(hasMoved ? ["moved"] : [], ["t"]) });
+        var wide = Group("narrow") with { PatternType = AclPatternType.Prefixed };
+
+        var (differences, _) = rules.Compare(
+            [wide, Group("new"), Denied(Group("one")), Denied(Group("*"))], [.. brought, Group("own")], _ => false);
+
+        AclDifference[] expected =
+            [new(Group("revoked"), false), new(Denied(Group("one")), true), new(Denied(Group("narrowed")), true)];
+        Assert.Equal(hasMoved ? [] : expected, differences.Cast<AclDifference>());
+
+        static AclBinding Group(string name) => Read(name, AclResourceType.Group);
+
+        static AclBinding Denied(AclBinding acl) => acl with { Principal = "User:x", Permission = Denial.Permission };
+    }
+
+    [Theory]
+    [InlineData(1, 1, null)]
+    [InlineData(1, -1, "__transaction_state-0 has no leader")]
+    [InlineData(-1, 1, "__transaction_state-0 has just changed its leader")]
+    [InlineData(1, 2, "__transaction_state-0 has just changed its leader")]
+    public void Transactional_ids_are_complete_only_under_a_steady_leader(int before, int after, string? gap) =>
+        Assert.Equal(gap, AclSync.FindGap([new(0, before, 0, [], [], [])], [new(0, after, 0, [], [], [])]));
+
+    [Theory]
+    [InlineData(1, 5, null, 3)]
+    [InlineData(1, 2, null, 2)]
+    [InlineData(3, 1, null, 1)]
+    [InlineData(4, 5, null, 4)]
+    [InlineData(3, 5, 1, 1)]
+    public void A_copy_has_three_replicas_or_as_many_as_its_source(int atSource, int brokers, int? chosen, int expected)
+    {
+        var copy = TopicRules.CopyOf(TopicOf(atSource), [], new() { ReplicationFactor = (short?)chosen }, brokers);
+
+        Assert.Equal(expected, copy.Topic.ReplicationFactor);
+    }
+
     [Fact]
     public void A_narrowed_denial_holds_wherever_a_grant_does()
     {
