@@ -7,15 +7,19 @@ namespace FastLog.Metadata.Control;
 /// <content>Topics get their copies although the brokers of a cluster come one after the other.</content>
 public sealed partial class Controller
 {
+    // Dedicated controllers may have any number of brokers. They wait only for those that start together, and not as
+    // long as a client waits for its topic: KafkaJS gives up after five seconds.
+    private const int DedicatedWaitMs = 2_000;
+
     private long _formingEndMs;
     private long _grownOffset = -1;
 
-    /// <summary>How many brokers a new cluster is expected to get: one for each voter. But the voters may be dedicated
-    /// controllers. So it is 0 once all of them run, and no broker has come for as long as one may take to register.
+    /// <summary>How many brokers a new cluster is expected to get: one for each voter, or 0 once it stops waiting.
     /// </summary>
     private int CountExpectedBrokers(MetadataImage image)
     {
-        if (image.Controllers.Count < _quorum.Voters.Count)
+        // A voter that has not started yet is most likely a broker too, if this node is.
+        if (Config.IsBroker && image.Controllers.Count < _quorum.Voters.Count)
         {
             ExpectMoreBrokers();
         }
@@ -23,8 +27,8 @@ public sealed partial class Controller
         return NowMs < Volatile.Read(ref _formingEndMs) ? _quorum.Voters.Count : 0;
     }
 
-    private void ExpectMoreBrokers() =>
-        Volatile.Write(ref _formingEndMs, NowMs + Config.InitialBrokerRegistrationTimeoutMs);
+    private void ExpectMoreBrokers() => Volatile.Write(
+        ref _formingEndMs, NowMs + (Config.IsBroker ? Config.InitialBrokerRegistrationTimeoutMs : DedicatedWaitMs));
 
     private async Task GrowSystemTopicsAsync()
     {
