@@ -38,6 +38,9 @@ internal sealed class FetchReads
     /// <summary>Whether a follower has more to fetch than was read for it.</summary>
     public bool HasMoreForFollower => _pass.HasMoreForFollower;
 
+    /// <summary>Whether a follower has asked for what was read.</summary>
+    public bool IsOfFollower { get; private set; }
+
     /// <summary>The class of the disks' work for these reads.</summary>
     public DiskClass DiskClass => _pass.DiskClass;
 
@@ -185,6 +188,7 @@ internal sealed class FetchReads
     /// <param name="cold">Reads what is not in memory: see <see cref="IsWithinPass"/>.</param>
     public bool ReadAll(ReplicaRegistry replicas, in FetchLimits limits, ColdReads cold)
     {
+        IsOfFollower = limits.IsFollower;
         if (!_pass.IsStopped)
         {
             _pass = new Pass { DiskClass = limits.DiskClass, FirstIndex = FindFirst(cold.NextInTurn), End = _count };

@@ -159,6 +159,12 @@ internal sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCach
                 GoOnStreaming(topic.Partitions[^1], read);
             }
 
+            if (reads.IsOfFollower && read.Records.SizeInBytes > 0)
+            {
+                topic.Partitions[^1].AppendTimes =
+                    read.Partition!.Replica.Log.TellAppendTimes(read.Target.FetchOffset, read.HighWatermark);
+            }
+
             topic.Partitions[^1].Records = TakeRecords(reads, i);
             isLedElsewhere |= LeaderHints.Helps(read.Error);
         }

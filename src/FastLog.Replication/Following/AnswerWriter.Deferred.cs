@@ -65,6 +65,7 @@ internal sealed partial class AnswerWriter
             HighWatermark = data.HighWatermark,
             LogStartOffset = data.LogStartOffset,
             TombstonesGoneBelow = data.TombstonesGoneBelow,
+            AppendTimes = data.AppendTimes.ToArray(),
             DivergingEpoch = { Epoch = data.DivergingEpoch.Epoch, EndOffset = data.DivergingEpoch.EndOffset },
             Records = new RecordsField(data.Records.Bytes.ToArray()),
         };

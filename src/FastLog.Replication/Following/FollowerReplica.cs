@@ -341,6 +341,11 @@ internal sealed partial class FollowerReplica : IFollowerRole, IFollower, ILogLi
             Log.Compaction.ReleaseTombstonesBelow(asked.CleanedOffset < 0 ? null : goneBelow);
         }
 
+        if (step.Kind == FollowerStepKind.Append && (asked.Offset < data.HighWatermark || !data.AppendTimes.IsEmpty))
+        {
+            Log.AgeCopies(data.AppendTimes.Span, data.HighWatermark);
+        }
+
         _state.OnApplied(Log.LogEndOffset, data.HighWatermark);
         // Of what came, more may be read once it is on the disk.
         AdvanceHighWatermark();

@@ -260,6 +260,7 @@ public sealed class FutureLog
             }
 
             var appended = _copy.Append(records, AppendOrigin.Replication, leaderEpoch: -1);
+            _copy.AgeCopies(Current.TellAppendTimes(first.BaseOffset, long.MaxValue), long.MaxValue);
             return appended.Error switch
             {
                 AppendError.None => size,

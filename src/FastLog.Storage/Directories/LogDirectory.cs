@@ -290,6 +290,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
                 _unopened[partition] = null;
         }
         Checkpoints.Load(_unopened.ContainsKey);
+        Checkpoints.AppendTimes.Load(_unopened.Keys, Checkpoints.RecoveryPoints);
         if (WasCleanShutdown)
         {
             PreviousBrokerEpoch = Checkpoints.RecoveryPoints.WasWhole ? Checkpoints.CleanShutdown.ReadOrEmpty() : -1;

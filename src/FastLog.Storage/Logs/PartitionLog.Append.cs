@@ -241,7 +241,7 @@ public sealed partial class PartitionLog
         if (origin == AppendOrigin.Mirror && admission.First.PartitionLeaderEpoch != leaderEpoch)
             return Refused(AppendError.NotLeader, "The leader epoch has changed.");
         if (origin is AppendOrigin.Replication or AppendOrigin.Mirror)
-            return AppendAsGiven(records.Slice(0, admission.SizeInBytes), admission);
+            return AppendAsGiven(records.Slice(0, admission.SizeInBytes), admission, origin);
         if (admission.First.HasProducerId && Judge(records, admission, origin) is { } verdict)
             return new Outcome(verdict);
         return admission.BatchesCount == 1
@@ -373,14 +373,21 @@ public sealed partial class PartitionLog
         }
     }
 
-    private Outcome? AppendAsGiven(in ReadOnlySequence<byte> records, in BatchAdmission admission)
+    private Outcome? AppendAsGiven(in ReadOnlySequence<byte> records, in BatchAdmission admission, AppendOrigin origin)
     {
         _hasCopied = true;
         if (admission.First.BaseOffset < LogEndOffset)
             return Refused(
                 AppendError.UnexpectedOffset, "Replicated batches must start at or beyond the log end offset.");
-        return TryWrite(
+        var outcome = TryWrite(
             default, records, admission.First, admission.LastOffset, admission.MaxTimestampMs, admission.HasAbort);
+        if (origin == AppendOrigin.Mirror && outcome is not null)
+        {
+            // No producer can send such a batch again here, so its timestamp will do for its age.
+            Producers.AgeCopies(told: [], LogEndOffset);
+        }
+
+        return outcome;
     }
 
     private void AnnounceAppend(ILogEvents? listener, long logEndOffset, bool becameDurable)

@@ -84,6 +84,14 @@ public sealed partial class PartitionLog
     /// <inheritdoc cref="LogProducers.ExpireProducers"/>
     public int ExpireProducers(long expirationMs) => Producers.ExpireProducers(expirationMs);
 
+    /// <inheritdoc cref="LogProducers.TellAppendTimes"/>
+    internal byte[] TellAppendTimes(long fetchOffset, long highWatermark) =>
+        Producers.TellAppendTimes(fetchOffset, highWatermark);
+
+    /// <inheritdoc cref="LogProducers.AgeCopies"/>
+    internal void AgeCopies(ReadOnlySpan<byte> told, long committedEndOffset) =>
+        Producers.AgeCopies(told, committedEndOffset);
+
     /// <summary>Whether the log keeps state for a producer.</summary>
     internal bool KnowsProducer(long producerId)
     {

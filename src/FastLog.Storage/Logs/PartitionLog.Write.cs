@@ -65,7 +65,7 @@ public sealed partial class PartitionLog
             if (_electionsCount == _judgedElectionsCount)
             {
                 var payload = head.IsEmpty ? rest.Slice(RecordBatchHeader.SizeInBytes) : rest;
-                Publish(active, first, payload, config, isIndexed);
+                Publish(active, first, payload, config, isIndexed, rule.NowMs);
                 var result = Appended(first.BaseOffset, rule.LastOffset, -1);
                 outcome = new Outcome(result, IsWritten: true, IsDurable: !config.SyncsBeforeAck, Commits.Listener);
             }
@@ -89,7 +89,12 @@ public sealed partial class PartitionLog
 
     // The bytes begin behind the first header, and hold whole batches from there on.
     private void Publish(
-        LogSegment active, RecordBatchHeader header, ReadOnlySequence<byte> bytes, LogConfig config, bool isIndexed)
+        LogSegment active,
+        RecordBatchHeader header,
+        ReadOnlySequence<byte> bytes,
+        LogConfig config,
+        bool isIndexed,
+        long nowMs)
     {
         var (position, recordsCount) = (active.SizeInBytes, 0L);
         while (true)
@@ -99,7 +104,7 @@ public sealed partial class PartitionLog
             Set.Epochs.Assign(header.PartitionLeaderEpoch, header.BaseOffset);
             if (header.HasProducerId)
             {
-                Producers.AccountProducer(active, header, bytes);
+                Producers.AccountProducer(active, header, bytes, nowMs);
             }
 
             _appendedBatches++;

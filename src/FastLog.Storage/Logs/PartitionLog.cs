@@ -22,7 +22,7 @@ public sealed partial class PartitionLog
         Commits.CommitAll();
         Gathering = new LogGathering(Set, Commits);
         Reader = new LogReader(Set, Gathering);
-        Producers = new LogProducers(Set, loaded.Producers);
+        Producers = new LogProducers(Set, loaded.Producers, loaded.AppendTimes);
         Producers.LoadAborts();
         Rolls = new LogRolls(Set, Commits, Producers, Gathering);
         Scrub = new LogScrub(Set, Reader);

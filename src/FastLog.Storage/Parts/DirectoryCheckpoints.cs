@@ -1,3 +1,5 @@
+using FastLog.Storage.Checkpoints;
+
 namespace FastLog.Storage;
 
 /// <summary>
@@ -26,6 +28,8 @@ internal sealed class DirectoryCheckpoints(string path, DirectoryResources resou
     public OffsetCheckpoints JournaledEnds { get; } = new(resources, path, OffsetCheckpointFile.JournaledEnd);
 
     public CommittedEpochs CommittedEpochs { get; } = new(resources, path);
+
+    public StoredAppendTimes AppendTimes { get; } = new(resources, path);
 
     public StoredLogs StoredLogs { get; } = new(resources.Files, path, resources.Logger);
 
@@ -65,6 +69,7 @@ internal sealed class DirectoryCheckpoints(string path, DirectoryResources resou
         {
             HighWatermark = Math.Max(usesHighWatermark ? HighWatermarks[partition] : 0, JournaledEnds[partition]),
             CleanedOffset = CleanedOffsets[partition],
+            AppendTimes = AppendTimes.Find(partition, topicId),
             // Kafka and earlier releases do not note the start of every log each time it moves.
             NotedStart = StoredLogs.Contains(partition, topicId) ? LogStarts.FindLowest(partition) : null,
         };
@@ -169,14 +174,26 @@ internal sealed class DirectoryCheckpoints(string path, DirectoryResources resou
     }
 
     /// <summary>Returns once no crash can bring back a checkpoint beyond a log's new end, except its start.</summary>
-    public void Lower(TopicPartition partition, long endOffset) =>
+    public void Lower(TopicPartition partition, long endOffset)
+    {
+        AppendTimes.Lower(partition, endOffset);
         Ends.ForEach(file => file.Lower(partition, endOffset));
+    }
 
     /// <summary>Forgets a log on disk, so that a new one of its name does not start from its offsets.</summary>
-    public void Remove(TopicPartition partition) => All.ForEach(file => file.Remove(partition));
+    public void Remove(TopicPartition partition)
+    {
+        AppendTimes.Drop([partition]);
+        All.ForEach(file => file.Remove(partition));
+    }
 
     /// <summary>Forgets logs whose folders are gone. The files follow with <see cref="WriteDropped"/>.</summary>
-    public void Drop(IEnumerable<TopicPartition> partitions) => All.ForEach(file => file.Drop(partitions));
+    public void Drop(IEnumerable<TopicPartition> partitions)
+    {
+        List<TopicPartition> gone = [.. partitions];
+        AppendTimes.Drop(gone);
+        All.ForEach(file => file.Drop(gone));
+    }
 
     public void WriteDropped() => All.ForEach(file => file.WriteDropped());
 

@@ -203,6 +203,7 @@ internal sealed class LogCuts(SegmentSet set, LogCommits commits, LogProducers p
         // Lower the in-memory value first: a concurrent checkpoint reads it.
         set.Offsets.LowerRecoveryPoint(offset);
         set.Compaction.CutTo(offset);
+        producers.CutTimes(offset);
         set.BeginCut(offset);
         set.Home.Checkpoints?.Lower(set.Partition, offset);
         set.Home.Checkpoints?.CommittedEpochs.Lower(set, offset);

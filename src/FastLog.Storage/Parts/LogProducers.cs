@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using FastLog.Records;
+using FastLog.Storage.Producers;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage;
@@ -9,7 +10,7 @@ namespace FastLog.Storage;
 /// What a log knows of its producers and their transactions: the table, its snapshots, and how it is rebuilt after a
 /// cut and around holes.
 /// </summary>
-internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
+internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded, AppendTimes times)
 {
     private volatile ProducerStateTable _producers = loaded;
 
@@ -30,6 +31,8 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
             }
         }
     }
+
+    private long ExpirationMs => set.Store.Resources.ProducerIdExpirationMs;
 
     /// <summary>
     /// The offset below which every transaction is decided: the high watermark, or the first offset of the earliest
@@ -76,8 +79,10 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
         return _producers.FindForgetful(header);
     }
 
-    public void AccountProducer(LogSegment active, in RecordBatchHeader header, in ReadOnlySequence<byte> payload)
+    public void AccountProducer(
+        LogSegment active, in RecordBatchHeader header, in ReadOnlySequence<byte> payload, long nowMs)
     {
+        times.Note(header.NextOffset, nowMs, ExpirationMs);
         var marker = header.IsControl ? EndMarker.Read(header, payload) : null;
         if (_producers.Append(header, marker) is { } aborted)
         {
@@ -134,8 +139,59 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
     {
         using (set.InMemory())
         {
-            return _producers.Expire(set.NowMs, expirationMs);
+            return _producers.Expire(times.Expire(set.NowMs, expirationMs));
         }
+    }
+
+    /// <summary>
+    /// Tells a replica when the cluster took the batches that it copies. It is empty for batches that are not committed
+    /// yet, which the replica rightly takes for new.
+    /// </summary>
+    /// <param name="fetchOffset">Where the replica reads.</param>
+    /// <param name="highWatermark">The high watermark that it is told.</param>
+    public byte[] TellAppendTimes(long fetchOffset, long highWatermark)
+    {
+        if (fetchOffset >= Math.Max(highWatermark, times.UntimedEndOffset))
+        {
+            return [];
+        }
+
+        using var memory = set.InMemory();
+        return times.Encode(set.NowMs);
+    }
+
+    /// <summary>Gives batches that were just copied their true age, and forgets the producers that are too old.
+    /// </summary>
+    /// <param name="told">What <see cref="TellAppendTimes"/> gave at their source. Kafka and earlier releases tell
+    /// nothing, and go by timestamps themselves.</param>
+    /// <param name="committedEndOffset">Batches from here on are new, unless the source tells otherwise.</param>
+    public void AgeCopies(ReadOnlySpan<byte> told, long committedEndOffset)
+    {
+        using var memory = set.InMemory();
+        if (AppendTimes.Decode(told, set.NowMs) is { } source)
+        {
+            times.Adopt(source, set.LogEndOffset);
+        }
+        else
+        {
+            times.NoteUntimed(Math.Min(committedEndOffset, set.LogEndOffset));
+        }
+
+        _producers.ExpireIfGrown(times.Expire(set.NowMs, ExpirationMs));
+    }
+
+    /// <inheritdoc cref="AppendTimes.Before"/>
+    public AppendTimes TimesBefore(long endOffset)
+    {
+        using var memory = set.InMemory();
+        return times.Before(endOffset);
+    }
+
+    /// <inheritdoc cref="AppendTimes.CutTo"/>
+    public void CutTimes(long endOffset)
+    {
+        using var memory = set.InMemory();
+        times.CutTo(endOffset);
     }
 
     /// <summary>The producer snapshot at the start of a segment.</summary>
@@ -214,7 +270,13 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
 
     public ProducerReplay NewReplay(ImmutableArray<LogSegment> segments) =>
         new(set.Store, set.Store.Files.ListFiles(set.Store.Directory), segments,
-            set.LogStartOffset, set.MayHaveGaps, set.MakeReady);
+            set.LogStartOffset, set.MayHaveGaps, set.MakeReady, FindExpiry());
+
+    private ProducerExpiry FindExpiry()
+    {
+        using var memory = set.InMemory();
+        return times.Expire(set.NowMs, ExpirationMs);
+    }
 
     // Once their records are gone, only the snapshot tells who wrote them: without it a batch that is sent again
     // after a power cut would be stored twice. So it is durable before the new start is.
@@ -358,6 +420,12 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
         if (keepsGuards)
         {
             producers.CopyGuardsOf(_producers);
+        }
+
+        if (producers.Count > 0)
+        {
+            // A crash has lost the last marks, or the producers come from a snapshot of the object store.
+            times.Note(set.LogEndOffset, set.NowMs, ExpirationMs);
         }
 
         (_earlierAborts, _producers) = (aborts, producers);

@@ -29,16 +29,13 @@ internal sealed class ProducerState(long producerId)
     /// </summary>
     public bool EndsInLaterEpoch { get; set; }
 
-    /// <summary>Timestamp of the newest batch, markers included: idle producers are forgotten by it.</summary>
+    /// <summary>Timestamp of the newest batch, markers included.</summary>
     public long LastTimestampMs { get; set; } = -1;
 
     /// <summary>Whether it comes from a snapshot, and nobody has looked for its earlier batches in the log yet.</summary>
     public bool LacksEarlierBatches { get; set; }
 
     public ref ProducerBatches Batches => ref _batches;
-
-    public bool IsExpired(long nowMs, long expirationMs) =>
-        TransactionFirstOffset == NoTransaction && nowMs - LastTimestampMs >= expirationMs;
 }
 
 /// <summary>A producer that is known to a log, as DescribeProducers shows it.</summary>

@@ -76,11 +76,11 @@ internal sealed partial class ProducerStateTable
         && producer.TransactionFirstOffset != ProducerState.NoTransaction
         && producer.Epoch == epoch;
 
-    private void ExpireGuards(long nowMs, long expirationMs)
+    private void ExpireGuards(long takenMsMax)
     {
         foreach (var (id, guard) in _guards)
         {
-            if (nowMs - guard.TakenMs >= expirationMs)
+            if (guard.TakenMs <= takenMsMax)
             {
                 _guards.Remove(id);
             }

@@ -21,7 +21,11 @@ internal enum SequenceCheck
 /// </summary>
 internal sealed partial class ProducerStateTable
 {
+    // A table that is being filled grows by so many and an eighth between two scans, which keeps their cost linear.
+    public const int GrowthMin = 16;
+
     private readonly Dictionary<long, ProducerState> _producers = [];
+    private int _scannedCount;
 
     public int Count => _producers.Count;
 
@@ -35,9 +39,6 @@ internal sealed partial class ProducerStateTable
 
     /// <summary>Null for a producer that is not known.</summary>
     public ProducerState? Find(long producerId) => _producers.GetValueOrDefault(producerId);
-
-    /// <summary>Gives back the memory of the producers that were forgotten.</summary>
-    public void TrimExcess() => _producers.TrimExcess();
 
     /// <summary>Judges a data batch with a producer id before it is appended.</summary>
     public SequenceCheck Check(in RecordBatchHeader header, out ProducerBatch duplicate)
@@ -180,16 +181,35 @@ internal sealed partial class ProducerStateTable
     }
 
     /// <summary>Forgets producers that wrote nothing for so long, unless a transaction of theirs is open.</summary>
-    public int Expire(long nowMs, long expirationMs)
+    public int Expire(in ProducerExpiry expiry)
     {
-        ExpireGuards(nowMs, expirationMs);
+        ExpireGuards(expiry.TimeMs);
         int before = _producers.Count;
         foreach ((long id, ProducerState producer) in _producers)
         {
-            if (producer.IsExpired(nowMs, expirationMs))
+            if (expiry.AppliesTo(producer))
                 _producers.Remove(id);
         }
+
+        _scannedCount = _producers.Count;
+        if (_producers.Capacity > 4 * (_scannedCount + GrowthMin))
+        {
+            _producers.TrimExcess();
+        }
+
         return before - _producers.Count;
+    }
+
+    /// <summary>
+    /// For a replay or a copy of old batches. The leader forgot their producers one by one, and all of them together
+    /// may not fit the heap.
+    /// </summary>
+    public void ExpireIfGrown(in ProducerExpiry expiry)
+    {
+        if (Count >= _scannedCount + (_scannedCount / 8) + GrowthMin)
+        {
+            Expire(expiry);
+        }
     }
 
     // A transaction that is still open here has lost its records with the log's start.

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using FastLog.Storage.Producers;
 
 namespace FastLog.Storage;
 
@@ -20,6 +21,9 @@ internal readonly record struct LoadRequest(
     /// <summary>The lower of the start's checkpoint and its copy; null where they need not be up to date.</summary>
     public long? NotedStart { get; init; }
 
+    /// <summary>When the cluster took its batches; null when all count as new.</summary>
+    public AppendTimes? AppendTimes { get; init; }
+
     /// <summary>A log that ends below <see cref="PromisedEnd"/> is opened all the same.</summary>
     public bool AcceptsShortEnd { get; init; }
 
@@ -37,6 +41,8 @@ internal sealed class LoadedLog
     public required LeaderEpochCache Epochs { get; init; }
 
     public required ProducerStateTable Producers { get; init; }
+
+    public AppendTimes AppendTimes { get; init; } = new();
 
     /// <summary>See <see cref="LogDamage.UnreplayedOffset"/>.</summary>
     public long? UnreplayedOffset { get; init; }

@@ -367,10 +367,9 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
         _isChanged |= names.Any(name => SegmentNames.TryParse(name, SegmentNames.Snapshot, out long offset) && offset > end);
         DeleteMarksBefore(segments, names);
         _transactions.FitTo(segments[^1]);
-        var replay = new ProducerReplay(store, names, segments, start, MayHaveGaps, MakeReady)
-        {
-            FollowsCleanStop = request.IsClean,
-        };
+        var times = request.AppendTimes?.Before(end) ?? new();
+        var expiry = times.Expire(store.Resources.NowMs, store.Resources.ProducerIdExpirationMs);
+        var replay = new ProducerReplay(store, names, segments, start, MayHaveGaps, MakeReady, expiry);
         var producers = replay.Rebuild(_transactions.Unindexed);
         _scannedBytes += replay.WalkedBytes;
         _transactions.Flush(_segments);
@@ -396,6 +395,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
             Segments = segments,
             Epochs = _epochs.Table,
             Producers = producers,
+            AppendTimes = times,
             UnreplayedOffset = replay.UnreplayedOffset,
             LogStartOffset = start,
             LogEndOffset = end,

@@ -14,13 +14,15 @@ namespace FastLog.Storage;
 /// <param name="logStartOffset">What lies below it is gone.</param>
 /// <param name="mayHaveGaps">Whether compaction may have left offsets without records.</param>
 /// <param name="makeReady">Sees to a segment's indexes before they are used.</param>
+/// <param name="expiry">The producers that are forgotten on the way.</param>
 internal sealed class ProducerReplay(
     SegmentStore store,
     IEnumerable<string> names,
     ImmutableArray<LogSegment> segments,
     long logStartOffset,
     bool mayHaveGaps,
-    Action<LogSegment> makeReady)
+    Action<LogSegment> makeReady,
+    ProducerExpiry expiry)
 {
     private readonly List<long> _snapshots =
     [
@@ -31,15 +33,11 @@ internal sealed class ProducerReplay(
     ];
 
     private readonly List<IndexMark> _marks = IndexMark.Among(names);
-    private readonly ReplayExpiry _expiry = new(store.Resources.NowMs, store.Resources.ProducerIdExpirationMs);
     private readonly HashSet<LogSegment> _surveyed = [];
     private ProducerStateTable _table = new();
 
     /// <summary>From which offset on a walk fills a segment's transaction index; null for not at all.</summary>
     private delegate long? IndexFrom(LogSegment segment, long walkStart);
-
-    /// <summary>Whether the log was closed cleanly, so that no batch was on its way.</summary>
-    public bool FollowsCleanStop { get; init; }
 
     /// <summary>Bytes walked over.</summary>
     public long WalkedBytes { get; private set; }
@@ -127,7 +125,7 @@ internal sealed class ProducerReplay(
                 .Where(segment => segment.NextOffset > from && segment.BaseOffset < endOffset)
                 .All(segment => TryReplay(segment, from, endOffset, indexFrom)))
             {
-                _expiry.Expire(_table);
+                _table.Expire(expiry);
                 return from;
             }
         }
@@ -158,7 +156,7 @@ internal sealed class ProducerReplay(
                     && crc.IsValid(header, scanner.Position))
                 {
                     _table.Append(header, header.IsControl ? EndMarker.Read(file, header, scanner.Position) : default);
-                    _expiry.ExpireIfGrown(_table);
+                    _table.ExpireIfGrown(expiry);
                 }
             }
         }
@@ -172,7 +170,7 @@ internal sealed class ProducerReplay(
             if (TryLoad(offset))
             {
                 // A log that nobody writes to would keep its idle producers for ever.
-                _expiry.Expire(_table, FollowsCleanStop ? 0 : ReplayExpiry.SparedCount);
+                _table.Expire(expiry);
                 return offset;
             }
 
@@ -180,7 +178,6 @@ internal sealed class ProducerReplay(
         }
 
         _table.Clear();
-        _expiry.Expire(_table);
         return 0;
     }
 
@@ -246,7 +243,7 @@ internal sealed class ProducerReplay(
                     aborted.Add(entry);
                 }
 
-                _expiry.ExpireIfGrown(_table);
+                _table.ExpireIfGrown(expiry);
             }
         }
 
