@@ -101,7 +101,10 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
         if (heapBytes is { } bytes)
         {
             var budget = Budget = new StateBudget(
-                node.NodeId, bytes, new StateCounting(this).Count, time, loggers.CreateLogger<StateBudget>());
+                node.NodeId, bytes, new StateCounting(this).Count, time, loggers.CreateLogger<StateBudget>())
+            {
+                KnowsProducer = id => node.Replicas.Replicas.Any(replica => replica.Log.KnowsProducer(id)),
+            };
             node.Replicas.FindFreeStateBytes = () => budget.FreeBytesIfShort;
             node.FindMemoryProblems = () =>
                 budget.Report().Describe(node.NodeId) is { } problem ? [ClientStateCheck.Of(problem)] : [];

@@ -3,10 +3,7 @@ using FastLog.Security;
 
 namespace FastLog.Broker.Memory;
 
-/// <summary>
-/// One client's way to the <see cref="StateBudget"/>. A client is a user with a family of client ids, wherever it
-/// connects from: programs that leak are often short-lived, and have a new address each time.
-/// </summary>
+/// <summary>One client's way to the <see cref="StateBudget"/>.</summary>
 internal sealed class ClientRoom(StateBudget budget, KafkaPrincipal principal, string? clientId, string address)
     : IStateRoom
 {
@@ -22,20 +19,40 @@ internal sealed class ClientRoom(StateBudget budget, KafkaPrincipal principal, s
     /// <inheritdoc/>
     public bool TryTake(StateKind kind, string name, long bytes)
     {
-        var isAdmitted = budget.Admits(kind, name, bytes, Name, replicaIds: []);
-        if (isAdmitted)
+        var state = Describe(kind, name, bytes);
+        if (!budget.Admits(state, replicaIds: [], out var fullestId))
         {
-            budget.Add(kind, name, bytes, Name, address);
+            budget.NoteRefusal(state, fullestId);
+            return false;
         }
 
-        return isAdmitted;
+        budget.Add(state);
+        return true;
     }
 
-    /// <summary>Whether all replicas of a partition have room for a new producer.</summary>
-    public bool AdmitsProducer(string topic, ReadOnlySpan<int> replicaIds) =>
-        budget.Admits(StateKind.Producers, topic, StateCosts.ProducerBytes, Name, replicaIds);
+    /// <inheritdoc/>
+    public void Take(StateKind kind, string name, long bytes) => budget.Add(Describe(kind, name, bytes));
+
+    /// <summary>Whether all replicas of a partition have room for a new producer, or need not have it.</summary>
+    /// <param name="topic">The partition's topic.</param>
+    /// <param name="replicaIds">Its replicas.</param>
+    /// <param name="producerId">The producer.</param>
+    /// <param name="isRunning">Tells the producers that are never refused. It is slow, so it is asked last.</param>
+    public bool AdmitsProducer(string topic, ReadOnlySpan<int> replicaIds, long producerId, Predicate<long> isRunning)
+    {
+        var state = Describe(StateKind.Producers, topic, StateCosts.ProducerBytes);
+        if (budget.Admits(state, replicaIds, out var fullestId) || isRunning(producerId))
+        {
+            return true;
+        }
+
+        budget.NoteRefusal(state, fullestId);
+        return false;
+    }
 
     /// <summary>A partition has taken a new producer.</summary>
-    public void AddProducer(string topic) =>
-        budget.Add(StateKind.Producers, topic, StateCosts.ProducerBytes, Name, address);
+    public void AddProducer(string topic) => Take(StateKind.Producers, topic, StateCosts.ProducerBytes);
+
+    private NewState Describe(StateKind kind, string name, long bytes) =>
+        new(kind, Holder.Of(kind, name), bytes, new(principal, clientId?.Length ?? 0, name.Length), Name, address);
 }

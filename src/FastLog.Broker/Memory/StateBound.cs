@@ -9,7 +9,7 @@ namespace FastLog.Broker.Memory;
 internal static class StateBound
 {
     // A client that alone fills a topic counts twice, and so stops at 4/5 of the bound. The topic's other clients stop
-    // at 8/9, and so does a leak that has a new client id or a new family of names each time.
+    // at 8/9, and so does a leak whose names are of no family.
     private const int HeldPerFreeByte = 8;
 
     // The code's own objects, and the buffers of a small node.

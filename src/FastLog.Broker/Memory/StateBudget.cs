@@ -1,4 +1,3 @@
-using FastLog.Platform.Memory;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Broker.Memory;
@@ -56,13 +55,19 @@ internal sealed class StateBudget : IDisposable
 
     private long NowMs => (long)_time.GetElapsedTime(_start).TotalMilliseconds;
 
+    /// <summary>Whether a replica on this broker knows a producer. It visits all of them.</summary>
+    public Predicate<long> KnowsProducer { get; init; } = _ => false;
+
     /// <summary>Whether a client may add state, which some other brokers would keep too.</summary>
-    public bool Admits(StateKind kind, string name, long bytes, string client, ReadOnlySpan<int> replicaIds)
+    /// <param name="state">What it wants to add.</param>
+    /// <param name="replicaIds">Those brokers.</param>
+    /// <param name="fullestId">The one of them that has least room; null if this broker has no more.</param>
+    public bool Admits(in NewState state, ReadOnlySpan<int> replicaIds, out int? fullestId)
     {
-        var holder = Holder.Of(kind, name);
         lock (_lock)
         {
-            var (freeBytes, fullestId) = (_ledger.FreeBytes, (int?)null);
+            var freeBytes = _ledger.FreeBytes;
+            fullestId = null;
             foreach (var id in replicaIds)
             {
                 if (_shortFollowers.TryGetValue(id, out var follower) && follower.FreeBytes < freeBytes)
@@ -71,24 +76,26 @@ internal sealed class StateBudget : IDisposable
                 }
             }
 
-            if (_ledger.Admits(holder, client, _ledger.Census.CostOf(kind, bytes), freeBytes))
-            {
-                return true;
-            }
+            return _ledger.Admits(state, freeBytes);
+        }
+    }
 
-            _refusalsCounts[(int)kind]++;
-            _refused = (holder, client, fullestId, NowMs);
-            return false;
+    /// <summary>Remembers for metrics and health that a client was refused.</summary>
+    public void NoteRefusal(in NewState state, int? fullestId)
+    {
+        lock (_lock)
+        {
+            _refusalsCounts[(int)state.Kind]++;
+            _refused = (state.Holder, state.Client, fullestId, NowMs);
         }
     }
 
     /// <inheritdoc cref="StateLedger.Add"/>
-    public void Add(StateKind kind, string name, long bytes, string client, string address)
+    public void Add(in NewState state)
     {
-        var holder = Holder.Of(kind, name);
         lock (_lock)
         {
-            _ledger.Add(kind, holder, client, address, _ledger.Census.CostOf(kind, bytes));
+            _ledger.Add(state);
             _isShort |= _ledger.IsShort;
 
             // What was added may be gone again, as short sessions are, and must not count against anybody then.

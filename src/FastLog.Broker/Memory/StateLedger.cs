@@ -1,13 +1,12 @@
 using System.Runtime.InteropServices;
-using FastLog.Platform.Memory;
 
 namespace FastLog.Broker.Memory;
 
 /// <summary>
 /// The last census and what clients have added since, for <see cref="StateBound"/> to judge by. It has no clock or
 /// lock.
-/// <para>No entry remembers its client. So a client counts for what it has added, and when entries go, all clients of
-/// that kind lose the same fraction.</para>
+/// <para>No entry remembers its client. So a <see cref="ClientShape"/> counts for what it has added, and when entries
+/// go, all clients of that kind lose the same fraction.</para>
 /// </summary>
 /// <param name="first">The first census.</param>
 internal sealed class StateLedger(StateCensus first)
@@ -15,7 +14,7 @@ internal sealed class StateLedger(StateCensus first)
     /// <summary>How many clients a census keeps: the largest. Twice as many are known between two.</summary>
     public const int ClientsKeptMax = 1024;
 
-    private readonly Dictionary<string, Client> _clients = new(StringComparer.Ordinal);
+    private readonly Dictionary<ClientShape, Client> _clients = [];
     private readonly long[] _addedBytes = new long[StateCensus.Kinds.Length];
     private long _countedBytes = first.UsedBytes;
     private long _largestBytes = LargestOf(first);
@@ -33,30 +32,30 @@ internal sealed class StateLedger(StateCensus first)
     public bool IsShort => StateBound.IsShort(Census.BoundBytes, UsedBytes);
 
     /// <summary>Whether a client may add to a holder.</summary>
-    /// <param name="holder">The holder.</param>
-    /// <param name="client">The client's name.</param>
-    /// <param name="bytes">What it wants to add.</param>
+    /// <param name="state">What it wants to add.</param>
     /// <param name="freeBytesMax">What is free on the fullest other broker that would keep it too.</param>
-    public bool Admits(Holder holder, string client, long bytes, long freeBytesMax = long.MaxValue) =>
+    public bool Admits(in NewState state, long freeBytesMax = long.MaxValue) =>
         StateBound.Admits(
-            bytes,
-            Census.Holders.GetValueOrDefault(holder),
-            _clients.GetValueOrDefault(client)?.Bytes.Sum() ?? 0,
+            Census.CostOf(state.Kind, state.Bytes),
+            Census.Holders.GetValueOrDefault(state.Holder),
+            _clients.GetValueOrDefault(state.Shape)?.Bytes.Sum() ?? 0,
             Math.Min(FreeBytes, freeBytesMax));
 
     /// <summary>Counts what a client has added, until the next census finds it.</summary>
-    public void Add(StateKind kind, Holder holder, string client, string address, long bytes)
+    public void Add(in NewState state)
     {
+        var bytes = Census.CostOf(state.Kind, state.Bytes);
         AddedBytes += bytes;
-        _addedBytes[(int)kind] += bytes;
-        CollectionsMarshal.GetValueRefOrAddDefault(Census.Holders, holder, out _) += bytes;
-        if (!_clients.TryGetValue(client, out var known) && _clients.Count < 2 * ClientsKeptMax)
+        _addedBytes[(int)state.Kind] += bytes;
+        CollectionsMarshal.GetValueRefOrAddDefault(Census.Holders, state.Holder, out _) += bytes;
+        if (!_clients.TryGetValue(state.Shape, out var known) && _clients.Count < 2 * ClientsKeptMax)
         {
-            _clients[client] = known = new Client();
+            _clients[state.Shape] = known = new Client();
         }
 
-        known?.Bytes[(int)kind] += bytes;
-        known?.Address = address;
+        known?.Bytes[(int)state.Kind] += bytes;
+        known?.Name = state.Client;
+        known?.Address = state.Address;
     }
 
     /// <summary>Goes on from a new census.</summary>
@@ -74,11 +73,11 @@ internal sealed class StateLedger(StateCensus first)
             }
         }
 
-        foreach (var (rank, (name, client)) in _clients.OrderByDescending(one => one.Value.Bytes.Sum()).Index())
+        foreach (var (rank, (shape, client)) in _clients.OrderByDescending(one => one.Value.Bytes.Sum()).Index())
         {
             if (rank >= ClientsKeptMax || client.Bytes.Sum() == 0)
             {
-                _clients.Remove(name);
+                _clients.Remove(shape);
             }
         }
 
@@ -90,10 +89,14 @@ internal sealed class StateLedger(StateCensus first)
     public List<(Holder Holder, long Bytes)> LargestHolders(int count) =>
         [.. Census.Holders.OrderByDescending(one => one.Value).Take(count).Select(one => (one.Key, one.Value))];
 
-    /// <summary>The clients that have added the most, each with its last address.</summary>
+    /// <summary>The clients that have added the most, each with its last name and address.</summary>
     public List<(Holder Client, long Bytes, string Address)> LargestClients(int count) =>
     [
-        .. _clients.Select(one => (new Holder(Holder.ClientType, one.Key), one.Value.Bytes.Sum(), one.Value.Address))
+        .. _clients.Values.GroupBy(client => client.Name)
+            .Select(shapes => (
+                new Holder(Holder.ClientType, shapes.Key),
+                shapes.Sum(client => client.Bytes.Sum()),
+                shapes.MaxBy(client => client.Bytes.Sum())!.Address))
             .OrderByDescending(one => one.Item2)
             .Take(count),
     ];
@@ -103,6 +106,8 @@ internal sealed class StateLedger(StateCensus first)
     private sealed class Client
     {
         public long[] Bytes { get; } = new long[StateCensus.Kinds.Length];
+
+        public string Name { get; set; } = "";
 
         public string Address { get; set; } = "";
     }

@@ -65,8 +65,20 @@ internal sealed class ShareFetchHandler(ShareService shares, LeaderHints hints, 
     private static bool TryAdmit(in RequestContext context, ShareSession session, int partitionsCount)
     {
         var bytes = (long)(partitionsCount - session.AdmittedCount) * StateCosts.ShareFetchedPartitionBytes;
+        var isRunning = session.AdmittedCount > 0;
         session.AdmittedCount = Math.Max(session.AdmittedCount, partitionsCount);
-        return bytes <= 0 || (context.Room?.TryTake(StateKind.ShareSessions, session.GroupId, bytes) ?? true);
+        if (bytes <= 0 || context.Room is not { } room)
+        {
+            return true;
+        }
+
+        // A running member gets the partitions that it is given.
+        if (isRunning)
+        {
+            room.Take(StateKind.ShareSessions, session.GroupId, bytes);
+        }
+
+        return isRunning || room.TryTake(StateKind.ShareSessions, session.GroupId, bytes);
     }
 
     private static ShareFetchResponse Refuse(ErrorCode error, string? message) =>

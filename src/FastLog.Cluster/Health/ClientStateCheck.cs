@@ -9,6 +9,6 @@ internal static class ClientStateCheck
         Name,
         problem,
         "Have that client reuse its producers, transactional ids and groups, or give the broker more memory. To free "
-        + "some, delete unused groups, lower producer.id.expiration.ms, or lower transactional.id.expiration.ms and "
-        + "restart.");
+        + "some, delete unused groups, lower producer.id.expiration.ms (but keep it above the producers' "
+        + "delivery.timeout.ms), or lower transactional.id.expiration.ms and restart.");
 }

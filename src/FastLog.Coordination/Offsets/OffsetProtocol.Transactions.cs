@@ -50,7 +50,7 @@ public sealed partial class OffsetProtocol
                 var entry = response.Topics[i].Partitions[j];
                 entry.ErrorCode = areById && known?.Id != topic.TopicId
                     ? ErrorCode.UnknownTopicId
-                    : CheckPartition(
+                    : AdmitOffset(
                         turn, request.GroupId, known, partition.PartitionIndex, partition.CommittedMetadata);
                 if (entry.ErrorCode == ErrorCode.None)
                 {

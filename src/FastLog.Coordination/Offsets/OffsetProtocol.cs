@@ -48,7 +48,7 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
                 entry.PartitionIndex = partition.PartitionIndex;
                 entry.ErrorCode = isIdUnknown
                     ? ErrorCode.UnknownTopicId
-                    : CheckPartition(
+                    : AdmitOffset(
                         turn, request.GroupId, known, partition.PartitionIndex, partition.CommittedMetadata);
                 if (entry.ErrorCode == ErrorCode.None)
                 {
@@ -195,13 +195,27 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
 
     private static bool Exists(GroupTopic? topic, int index) => index >= 0 && index < topic?.PartitionsCount;
 
-    // Kafka counts the characters of the metadata, although its key speaks of bytes.
-    private ErrorCode CheckPartition(Turn turn, string groupId, GroupTopic? topic, int index, string? metadata) =>
-        !Exists(topic, index) ? ErrorCode.UnknownTopicOrPartition
-        : metadata?.Length > context.Options.OffsetMetadataBytesMax ? ErrorCode.OffsetMetadataTooLarge
-        : offsets.Find(groupId, topic!.Value.Name, index) is not null ? ErrorCode.None
-        : turn.TryKeep(StateKind.Offsets, groupId, StateCosts.OfOffset(metadata ?? "")) ? ErrorCode.None
-        : LogErrors.NoRoom;
+    private ErrorCode AdmitOffset(Turn turn, string groupId, GroupTopic? topic, int index, string? metadata)
+    {
+        if (!Exists(topic, index))
+        {
+            return ErrorCode.UnknownTopicOrPartition;
+        }
+
+        // Kafka counts the characters of the metadata, although its key speaks of bytes.
+        if (metadata?.Length > context.Options.OffsetMetadataBytesMax)
+        {
+            return ErrorCode.OffsetMetadataTooLarge;
+        }
+
+        // Only a new group is refused for lack of memory. A consumer that cannot commit would stop its whole group.
+        if (offsets.Find(groupId, topic!.Value.Name, index) is null)
+        {
+            turn.Keep(StateKind.Offsets, groupId, StateCosts.OfOffset(metadata ?? ""));
+        }
+
+        return ErrorCode.None;
+    }
 
     private OffsetFetchResponse.OffsetFetchResponseTopics AddOffsets(
         Turn turn,

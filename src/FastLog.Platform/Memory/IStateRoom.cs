@@ -8,4 +8,8 @@ internal interface IStateRoom
     /// <param name="name">The topic, group or transactional id that it is kept for.</param>
     /// <param name="bytes">What it takes.</param>
     bool TryTake(StateKind kind, string name, long bytes);
+
+    /// <summary>Takes room for a running client, which is never refused.</summary>
+    /// <inheritdoc cref="TryTake" path="/param"/>
+    void Take(StateKind kind, string name, long bytes);
 }

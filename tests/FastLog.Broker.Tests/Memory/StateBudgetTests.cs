@@ -69,9 +69,83 @@ public sealed class StateBudgetTests
 
         ErrorCode[] Write(int number)
         {
-            leaking.ClientId = $"job-{number}";
+            leaking.ClientId = $"job-{number:D4}";
             return leaking.Write("t", number, PartitionsCount);
         }
+    }
+
+    [Theory]
+    [InlineData("job-", "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789", true)]
+    [InlineData("job-", "abcdefghijklmnopqrstuvwxyz", true)]
+    [InlineData("", "abcdefghijklmnopqrstuvwxyz", true)]
+    [InlineData("", "abcdefghijklmnopqrstuvwxyz0123456789-_", false)]
+    public async Task A_leak_with_random_names_leaves_room_for_another_program_of_its_user_and_address(
+        string prefix, string letters, bool isJava)
+    {
+        await using var broker = await StartAsync();
+        using var client = broker.Connect();
+        var (random, refusedCount) = (new Random(1), 0);
+
+        // A leak does not give up when it is refused.
+        for (var i = 0; i < 500; i++)
+        {
+            refusedCount += Commit(prefix + random.GetString(letters, 10)) == NoRoom ? 1 : 0;
+        }
+
+        broker.Server.Budget!.Count();
+        var census = broker.Server.Budget.Report().Census;
+        Assert.InRange(refusedCount, 400, 499);
+        Assert.InRange(census.UsedBytes, 0, census.BoundBytes * 92 / 100);
+        Assert.Equal(ErrorCode.None, Commit("billing"));
+        Assert.Equal(ErrorCode.None, client.Init("payments"));
+        Assert.Equal([ErrorCode.None], client.Write("t", producerId: 1));
+
+        ErrorCode Commit(string groupId)
+        {
+            client.ClientId = isJava ? $"consumer-{groupId}-1" : "rdkafka";
+            return client.Commit(groupId, "t", 0)[0];
+        }
+    }
+
+    [Fact]
+    public async Task Producers_with_random_client_ids_leave_room_for_another_program_in_their_topic()
+    {
+        await using var broker = await StartAsync();
+        using var client = broker.Connect();
+        var random = new Random(1);
+        Fill(
+            number =>
+            {
+                client.ClientId = random.GetString("abcdefghijklmnopqrstuvwxyz", 12);
+                return client.Write("t", number, PartitionsCount)[0];
+            },
+            ErrorCode.NotEnoughReplicas);
+
+        client.ClientId = "billing";
+
+        Assert.Equal([ErrorCode.None], client.Write("t", TriesMax));
+    }
+
+    [Fact]
+    public async Task Running_groups_and_producers_get_further_partitions_when_nothing_is_free()
+    {
+        await using var broker = await StartAsync();
+        using var client = broker.Connect();
+        client.CreateTopic("other", 1);
+        Assert.Equal([ErrorCode.None], client.Write("t", producerId: 7));
+
+        // Each group is admitted with its own cost, and then has ten offsets too.
+        var all = Enumerable.Range(0, PartitionsCount).ToArray();
+        Fill(number => client.Commit(new string('g', number), "t", all)[0], NoRoom);
+        Fill(number => client.Write("t", TriesMax + number, PartitionsCount)[0], ErrorCode.NotEnoughReplicas);
+        Assert.All(client.Commit("first", "t", all), error => Assert.Equal(ErrorCode.None, error));
+        broker.Server.Budget!.Count();
+        Assert.Equal(0, broker.Server.Budget.FreeBytesIfShort);
+
+        using var reconnected = broker.Connect();
+        Assert.Equal([ErrorCode.None], reconnected.Commit("first", "other", 0));
+        Assert.Equal([ErrorCode.None], reconnected.Write("other", producerId: 7));
+        Assert.Equal([ErrorCode.NotEnoughReplicas], reconnected.Write("other", producerId: 8));
     }
 
     [Fact]
@@ -131,7 +205,7 @@ public sealed class StateBudgetTests
         Wait.Until(() => client.Write("t", producerId: 100, sequence: 1) is [ErrorCode.None]);
         Wait.Until(() => client.Write("other", TriesMax) is [ErrorCode.None]);
         Assert.Contains("topic 't' has", FindCheck(host.Server)!.Reason);
-        Assert.Equal([ErrorCode.NotEnoughReplicas], client.Write("t", TriesMax));
+        Assert.Equal([ErrorCode.NotEnoughReplicas], client.Write("t", TriesMax + 1));
     }
 
     [Fact]
@@ -176,7 +250,7 @@ public sealed class StateBudgetTests
         Assert.Contains("topic 't' has", FindCheck(cluster[2])!.Reason);
         Assert.Equal([ErrorCode.None], client.Write("alone", TriesMax));
         client.ClientId = "other";
-        Assert.Equal([ErrorCode.None], client.Write("small", TriesMax));
+        Assert.Equal([ErrorCode.None], client.Write("small", TriesMax + 1));
     }
 
     [Fact]
@@ -202,11 +276,8 @@ public sealed class StateBudgetTests
         var before = Array.ConvertAll(keys, look.Now);
         var count = Fill(number => client.Commit($"reader-{number}", "t", 0)[0], NoRoom);
 
-        // The last room goes to single offsets, which are smaller than a group.
         Assert.Contains("group 'reader-*' has", FindCheck(broker.Server)!.Reason);
-        var last = Fill(number => client.Commit($"reader-{(number / 9) + 1}", "t", (number % 9) + 1)[0], NoRoom);
-        Assert.Equal([ErrorCode.None, NoRoom], client.Commit($"reader-{(last / 9) + 2}", "t", 0, 1));
-        const string New = "reader-5000";
+        const string New = "reader-99";
         Assert.Equal([NoRoom], client.Commit(New, "t", 0));
         Assert.Equal(NoRoom, client.Join(New));
         Assert.Equal(NoRoom, client.JoinConsumers(New, "t"));
@@ -276,17 +347,21 @@ public sealed class StateBudgetTests
     }
 
     [Fact]
-    public async Task Share_sessions_of_a_leak_are_refused()
+    public async Task Share_sessions_of_a_leak_are_refused_and_a_running_one_may_grow()
     {
         await using var broker = await StartAsync();
         using var client = broker.Connect();
         var topicId = broker.Server.Image.FindTopic("t")!.Id;
+        Assert.Equal(ErrorCode.None, client.OpenShareSession("workers", "running", topicId, 1));
         Fill(
             number => client.OpenShareSession("workers", $"m{number}", topicId, PartitionsCount),
             ErrorCode.ShareSessionLimitReached);
 
         Assert.Contains("group 'workers' has", FindCheck(broker.Server)!.Reason);
         Assert.Equal(ErrorCode.None, client.OpenShareSession("others", "m", topicId, PartitionsCount));
+        var further = StateRequests.ShareFetch("workers", "running", topicId, 2 * PartitionsCount);
+        further.ShareSessionEpoch = 1;
+        Assert.Equal(ErrorCode.None, client.Send(further, 1).ErrorCode);
     }
 
     [Fact]

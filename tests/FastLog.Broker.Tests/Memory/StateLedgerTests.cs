@@ -1,5 +1,6 @@
 using FastLog.Broker.Memory;
 using FastLog.Platform.Memory;
+using FastLog.Security;
 
 namespace FastLog.Broker.Tests.Memory;
 
@@ -29,13 +30,13 @@ public sealed class StateLedgerTests
         Fill(number => ($"topic {number}", "leaking"));
 
         Assert.Equal(8.0 / 9, UsedRatio, 0.001);
-        Assert.True(_ledger.Admits(Topic("topic 1"), "other", StepBytes));
+        Assert.True(_ledger.Admits(Producers("topic 1", "other")));
     }
 
     [Fact]
     public void A_client_counts_for_less_when_entries_go_and_is_forgotten_with_the_last()
     {
-        _ledger.Add(StateKind.Producers, Topic("t"), "client", "host", 4000);
+        _ledger.Add(Producers("t", "client", 4000));
         _ledger.Follow(CensusOf(4000));
         Assert.Equal((4000, 4000), (_ledger.UsedBytes, _ledger.LargestClients(1)[0].Bytes));
         _ledger.Follow(CensusOf(1000));
@@ -50,7 +51,7 @@ public sealed class StateLedgerTests
         const int Count = 3 * StateLedger.ClientsKeptMax;
         for (var i = 0; i < Count; i++)
         {
-            _ledger.Add(StateKind.Producers, Topic("t"), $"client {i}", "host", i == 2000 ? 5 : 1);
+            _ledger.Add(Producers("t", $"client {i}", i == 2000 ? 5 : 1));
         }
 
         Assert.Equal(2 * StateLedger.ClientsKeptMax, _ledger.LargestClients(Count).Count);
@@ -75,7 +76,9 @@ public sealed class StateLedgerTests
     [InlineData("app-fe3c9a70-1b2c", "app-*")]
     [InlineData("ab3c9a70-1b2c", "*")]
     [InlineData("service12", "service*")]
-    [InlineData("s3-sink", "s*")]
+    [InlineData("job-xKq7Lm", "job-*")]
+    [InlineData("job-xKqrLm", "job-*")]
+    [InlineData("xKq7Lm", "*")]
     [InlineData("", "")]
     public void Made_up_names_have_one_family(string name, string family)
     {
@@ -94,7 +97,14 @@ public sealed class StateLedgerTests
         Assert.Equal(isNamed, report.Describe(nodeId: 1)!.Contains("client 'app'", StringComparison.Ordinal));
     }
 
-    private static Holder Topic(string name) => Holder.Of(StateKind.Producers, name);
+    // Each client is a user of its own.
+    private static NewState Producers(string topic, string client, long bytes = StepBytes) => new(
+        StateKind.Producers,
+        Holder.Of(StateKind.Producers, topic),
+        bytes,
+        new ClientShape(new KafkaPrincipal("User", client), 0, 0),
+        client,
+        "host");
 
     private static StateCensus CensusOf(int bytes)
     {
@@ -105,9 +115,9 @@ public sealed class StateLedgerTests
 
     private void Fill(Func<int, (string Topic, string Client)> next)
     {
-        for (var i = 0; next(i) is var (topic, client) && _ledger.Admits(Topic(topic), client, StepBytes); i++)
+        for (var i = 0; next(i) is var (topic, client) && _ledger.Admits(Producers(topic, client)); i++)
         {
-            _ledger.Add(StateKind.Producers, Topic(topic), client, "host", StepBytes);
+            _ledger.Add(Producers(topic, client));
         }
     }
 }
