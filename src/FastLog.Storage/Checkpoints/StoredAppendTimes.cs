@@ -62,9 +62,10 @@ internal sealed class StoredAppendTimes(DirectoryResources resources, string dir
 
     /// <summary>Writes the times of the open logs if they have changed, at most once in the time between two marks.
     /// </summary>
-    /// <param name="logs">The open logs.</param>
+    /// <param name="logs">Their times up to their recovery points. It is enumerated under the lock that a cut takes, so
+    /// nothing is kept of what was cut.</param>
     /// <param name="isLast">The directory is being closed, so it is not too early.</param>
-    public void Write(IEnumerable<PartitionLog> logs, bool isLast)
+    public void Write(IEnumerable<(TopicPartition Partition, Guid TopicId, AppendTimes Times)> logs, bool isLast)
     {
         lock (_lock)
         {
@@ -74,13 +75,12 @@ internal sealed class StoredAppendTimes(DirectoryResources resources, string dir
                 return;
             }
 
-            foreach (var log in logs)
+            foreach (var (partition, topicId, times) in logs)
             {
-                var times = log.Producers.TimesBefore(log.RecoveryPoint);
-                var stored = Find(log.Partition, log.TopicId) ?? new AppendTimes();
+                var stored = Find(partition, topicId) ?? new AppendTimes();
                 if (!times.Encode(nowMs: 0).AsSpan().SequenceEqual(stored.Encode(nowMs: 0)))
                 {
-                    _logs[log.Partition] = (log.TopicId, times);
+                    _logs[partition] = (topicId, times);
                     _isChanged |= _exists || times.HasProducers;
                 }
             }

@@ -229,7 +229,9 @@ public sealed partial class LogDirectory
         {
             // A log that was deleted meanwhile must not leave its point to one of the same name.
             points.RemoveAll(entry => Find(entry.Log.Partition)?.Set != entry.Log);
-            Checkpoints.AppendTimes.Write(_logs.Values, isLast: _isDisposed);
+            Checkpoints.AppendTimes.Write(
+                _logs.Values.Select(log => (log.Partition, log.TopicId, log.Producers.TimesBefore(log.RecoveryPoint))),
+                isLast: _isDisposed);
             Checkpoints.WriteRecoveryPoints(points, _logs.Keys);
         }
     }

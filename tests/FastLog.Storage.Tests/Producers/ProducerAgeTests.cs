@@ -211,7 +211,8 @@ public sealed class ProducerAgeTests
         var stand = new LogStand();
         var file = new AppendTimesFile(stand.Files, stand.RootPath);
         file.WriteText(
-            "1\norders-0 00010203-0405-0607-0809-0a0b0c0d0e0f AAAAAAAAAAUAAAAAAAAAAwAAAAAAAAAJ/////////Bg=\n1acc723c\n");
+            "1\norders-0 00010203-0405-0607-0809-0a0b0c0d0e0f "
+            + "AAAAAAAAAAUAAAAAAAAAAwAAAAAAAAAJ/////////Bg=\n1acc723c\n");
 
         var (topicId, times) = file.Read()[LogStand.Partition];
 
