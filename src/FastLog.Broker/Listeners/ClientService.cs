@@ -103,7 +103,8 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
             var budget = Budget = new StateBudget(
                 node.NodeId, bytes, new StateCounting(this).Count, time, loggers.CreateLogger<StateBudget>())
             {
-                KnowsProducer = id => node.Replicas.Replicas.Any(replica => replica.Log.KnowsProducer(id)),
+                KnowsProducer = id =>
+                    node.Replicas.Replicas.Any(one => one.Log.ProducersCount > 0 && one.Log.KnowsProducer(id)),
             };
             node.Replicas.FindFreeStateBytes = () => budget.FreeBytesIfShort;
             node.FindMemoryProblems = () =>

@@ -17,12 +17,11 @@ internal sealed class ClientRoom(StateBudget budget, KafkaPrincipal principal, s
     public bool IsOf(KafkaPrincipal user, string? id) => ReferenceEquals(user, principal) && id == clientId;
 
     /// <inheritdoc/>
-    public bool TryTake(StateKind kind, string name, long bytes)
+    public bool TryTake(StateKind kind, string name, long bytes, bool isRunning = false)
     {
         var state = Describe(kind, name, bytes);
-        if (!budget.Admits(state, replicaIds: [], out var fullestId))
+        if (!budget.Admits(state, replicaIds: [], isRunning))
         {
-            budget.NoteRefusal(state, fullestId);
             return false;
         }
 
@@ -30,29 +29,30 @@ internal sealed class ClientRoom(StateBudget budget, KafkaPrincipal principal, s
         return true;
     }
 
-    /// <inheritdoc/>
-    public void Take(StateKind kind, string name, long bytes) => budget.Add(Describe(kind, name, bytes));
-
-    /// <summary>Whether all replicas of a partition have room for a new producer, or need not have it.</summary>
-    /// <param name="topic">The partition's topic.</param>
-    /// <param name="replicaIds">Its replicas.</param>
-    /// <param name="producerId">The producer.</param>
-    /// <param name="isRunning">Tells the producers that are never refused. It is slow, so it is asked last.</param>
-    public bool AdmitsProducer(string topic, ReadOnlySpan<int> replicaIds, long producerId, Predicate<long> isRunning)
+    /// <summary>Whether all replicas of a partition have room for a producer that is new to it.</summary>
+    public bool AdmitsProducer(string topic, ReadOnlySpan<int> replicaIds, long producerId)
     {
         var state = Describe(StateKind.Producers, topic, StateCosts.ProducerBytes);
-        if (budget.Admits(state, replicaIds, out var fullestId) || isRunning(producerId))
+        if (budget.IsStranger(producerId))
         {
-            return true;
+            return budget.Admits(state, replicaIds, isRunning: false);
         }
 
-        budget.NoteRefusal(state, fullestId);
-        return false;
+        // It is slow to find out whether a producer is running, so that is asked only of one that would be refused.
+        return budget.Admits(state, replicaIds, isRunning: false, isLastTry: false)
+            || budget.Admits(state, replicaIds, budget.IsRunning(producerId));
     }
 
     /// <summary>A partition has taken a new producer.</summary>
-    public void AddProducer(string topic) => Take(StateKind.Producers, topic, StateCosts.ProducerBytes);
+    public void AddProducer(string topic, long producerId)
+    {
+        budget.Add(Describe(StateKind.Producers, topic, StateCosts.ProducerBytes));
+        budget.NoteRunning(producerId);
+    }
 
-    private NewState Describe(StateKind kind, string name, long bytes) =>
-        new(kind, Holder.Of(kind, name), bytes, new(principal, clientId?.Length ?? 0, name.Length), Name, address);
+    private NewState Describe(StateKind kind, string name, long bytes)
+    {
+        var shape = new ClientShape(principal, clientId?.Length ?? 0, kind == StateKind.Producers ? 0 : name.Length);
+        return new(kind, Holder.Of(kind, name), bytes, shape, Name, address);
+    }
 }

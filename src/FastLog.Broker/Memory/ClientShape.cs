@@ -9,5 +9,12 @@ namespace FastLog.Broker.Memory;
 /// </summary>
 /// <param name="User">Who has logged in.</param>
 /// <param name="ClientIdLength">The length of its client id.</param>
-/// <param name="NameLength">The length of the topic, group or transactional id that it asks for.</param>
-internal readonly record struct ClientShape(KafkaPrincipal User, int ClientIdLength, int NameLength);
+/// <param name="NameLength">The length of the group or transactional id that it asks for. It is 0 for a topic, so that
+/// a producer is one client in all of its topics.</param>
+internal readonly record struct ClientShape(KafkaPrincipal User, int ClientIdLength, int NameLength)
+{
+    public const int AnyLength = -1;
+
+    /// <summary>Stands for all shapes that differ from this one only in the length of the name.</summary>
+    public ClientShape WithAnyName => this with { NameLength = AnyLength };
+}

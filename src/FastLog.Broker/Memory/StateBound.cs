@@ -24,6 +24,17 @@ internal static class StateBound
     public static long FreeBytes(long boundBytes, long usedBytes, long largestHolderBytes) =>
         Math.Max(0, boundBytes - usedBytes + Math.Max(0, largestHolderBytes - (boundBytes / 16 * 15)));
 
+    /// <summary>
+    /// What is free for a running client. It gets a sixteenth of the bound more than a newcomer, and that is the
+    /// ceiling. <see cref="Admits"/> judges it too, so a leak that spreads what it has begun stops at 85% to 94%.
+    /// </summary>
+    /// <param name="boundBytes">The bound here.</param>
+    /// <param name="usedBytes">What is used here.</param>
+    /// <param name="followerFreeBytes">What is free on the fullest follower. It does not tell by how much it has passed
+    /// its bound, so that is its ceiling, and what it has left counts twice.</param>
+    public static long RunningFreeBytes(long boundBytes, long usedBytes, long followerFreeBytes) =>
+        Math.Min(boundBytes + (boundBytes / 16) - usedBytes, 2 * Math.Min(followerFreeBytes, boundBytes));
+
     /// <summary>Whether operators and leaders should hear of it. Nobody is refused before.</summary>
     public static bool IsShort(long boundBytes, long usedBytes) => usedBytes >= boundBytes / 2;
 

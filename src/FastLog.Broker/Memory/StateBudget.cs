@@ -20,6 +20,11 @@ internal sealed class StateBudget : IDisposable
     private const int PeriodMsMin = 250;
     private const int PeriodMsMax = 10_000;
 
+    private const int StrangersKeptMs = 10_000;
+
+    // Refused producers come again and again, and must not have all replicas asked each time. So each of these places
+    // has the last id that no replica knew, plus one. They are used without a lock.
+    private readonly long[] _strangers = new long[4096];
     private readonly Lock _lock = new();
     private readonly Lock _counting = new();
     private readonly Dictionary<int, (long FreeBytes, long AtMs)> _shortFollowers = [];
@@ -34,6 +39,7 @@ internal sealed class StateBudget : IDisposable
     private readonly ITimer _timer;
     private (Holder Holder, string Client, int? FollowerId, long AtMs)? _refused;
     private (long AtMs, bool OfRefusal)? _warned;
+    private long _strangersSinceMs;
     private bool _isCensusDue;
     private volatile bool _isShort;
     private long _freeBytesIfShort = -1;
@@ -58,16 +64,35 @@ internal sealed class StateBudget : IDisposable
     /// <summary>Whether a replica on this broker knows a producer. It visits all of them.</summary>
     public Predicate<long> KnowsProducer { get; init; } = _ => false;
 
+    /// <summary>Whether no replica knew a producer when they were last asked.</summary>
+    public bool IsStranger(long producerId) => StrangerAt(producerId) == producerId + 1;
+
+    /// <summary>Whether a producer has written to any partition here, and so is no newcomer in further ones.</summary>
+    public bool IsRunning(long producerId)
+    {
+        if (KnowsProducer(producerId))
+        {
+            return true;
+        }
+
+        StrangerAt(producerId) = producerId + 1;
+        return false;
+    }
+
+    /// <summary>A partition here has taken a producer.</summary>
+    public void NoteRunning(long producerId) =>
+        Interlocked.CompareExchange(ref StrangerAt(producerId), 0, producerId + 1);
+
     /// <summary>Whether a client may add state, which some other brokers would keep too.</summary>
     /// <param name="state">What it wants to add.</param>
     /// <param name="replicaIds">Those brokers.</param>
-    /// <param name="fullestId">The one of them that has least room; null if this broker has no more.</param>
-    public bool Admits(in NewState state, ReadOnlySpan<int> replicaIds, out int? fullestId)
+    /// <param name="isRunning">Whether it only adds partitions to a producer, group or session that is known.</param>
+    /// <param name="isLastTry">Whether metrics and health are to hear of a refusal.</param>
+    public bool Admits(in NewState state, ReadOnlySpan<int> replicaIds, bool isRunning, bool isLastTry = true)
     {
         lock (_lock)
         {
-            var freeBytes = _ledger.FreeBytes;
-            fullestId = null;
+            var (freeBytes, fullestId) = (long.MaxValue, (int?)null);
             foreach (var id in replicaIds)
             {
                 if (_shortFollowers.TryGetValue(id, out var follower) && follower.FreeBytes < freeBytes)
@@ -76,17 +101,18 @@ internal sealed class StateBudget : IDisposable
                 }
             }
 
-            return _ledger.Admits(state, freeBytes);
-        }
-    }
+            if (_ledger.Admits(state, freeBytes, isRunning))
+            {
+                return true;
+            }
 
-    /// <summary>Remembers for metrics and health that a client was refused.</summary>
-    public void NoteRefusal(in NewState state, int? fullestId)
-    {
-        lock (_lock)
-        {
-            _refusalsCounts[(int)state.Kind]++;
-            _refused = (state.Holder, state.Client, fullestId, NowMs);
+            if (isLastTry)
+            {
+                _refusalsCounts[(int)state.Kind]++;
+                _refused = (state.Holder, state.Client, freeBytes < _ledger.FreeBytes ? fullestId : null, NowMs);
+            }
+
+            return false;
         }
     }
 
@@ -124,6 +150,13 @@ internal sealed class StateBudget : IDisposable
         {
             var census = new StateCensus(_heapBytes);
             _count(census);
+            if (NowMs - _strangersSinceMs >= StrangersKeptMs)
+            {
+                // A followed partition may have come to know one.
+                Array.Clear(_strangers);
+                _strangersSinceMs = NowMs;
+            }
+
             lock (_lock)
             {
                 _ledger.Follow(census);
@@ -161,6 +194,8 @@ internal sealed class StateBudget : IDisposable
     }
 
     public void Dispose() => _timer.Dispose();
+
+    private ref long StrangerAt(long producerId) => ref _strangers[producerId & (_strangers.Length - 1)];
 
     private void Schedule()
     {

@@ -34,12 +34,17 @@ internal sealed class StateLedger(StateCensus first)
     /// <summary>Whether a client may add to a holder.</summary>
     /// <param name="state">What it wants to add.</param>
     /// <param name="freeBytesMax">What is free on the fullest other broker that would keep it too.</param>
-    public bool Admits(in NewState state, long freeBytesMax = long.MaxValue) =>
+    /// <param name="isRunning">Whether it only adds partitions to a producer, group or session that is known.</param>
+    public bool Admits(in NewState state, long freeBytesMax = long.MaxValue, bool isRunning = false) =>
         StateBound.Admits(
             Census.CostOf(state.Kind, state.Bytes),
             Census.Holders.GetValueOrDefault(state.Holder),
-            _clients.GetValueOrDefault(state.Shape)?.Bytes.Sum() ?? 0,
-            Math.Min(FreeBytes, freeBytesMax));
+
+            // A leak whose names have many lengths stops at 16/17. One with a single length leaves room for the others.
+            Math.Max(BytesOf(state.Shape), BytesOf(state.Shape.WithAnyName) / 2),
+            Math.Max(
+                Math.Min(FreeBytes, freeBytesMax),
+                isRunning ? StateBound.RunningFreeBytes(Census.BoundBytes, UsedBytes, freeBytesMax) : 0));
 
     /// <summary>Counts what a client has added, until the next census finds it.</summary>
     public void Add(in NewState state)
@@ -48,14 +53,11 @@ internal sealed class StateLedger(StateCensus first)
         AddedBytes += bytes;
         _addedBytes[(int)state.Kind] += bytes;
         CollectionsMarshal.GetValueRefOrAddDefault(Census.Holders, state.Holder, out _) += bytes;
-        if (!_clients.TryGetValue(state.Shape, out var known) && _clients.Count < 2 * ClientsKeptMax)
+        AddToClient(state.Shape, state, bytes);
+        if (state.Shape.NameLength > 0)
         {
-            _clients[state.Shape] = known = new Client();
+            AddToClient(state.Shape.WithAnyName, state, bytes);
         }
-
-        known?.Bytes[(int)state.Kind] += bytes;
-        known?.Name = state.Client;
-        known?.Address = state.Address;
     }
 
     /// <summary>Goes on from a new census.</summary>
@@ -92,7 +94,8 @@ internal sealed class StateLedger(StateCensus first)
     /// <summary>The clients that have added the most, each with its last name and address.</summary>
     public List<(Holder Client, long Bytes, string Address)> LargestClients(int count) =>
     [
-        .. _clients.Values.GroupBy(client => client.Name)
+        .. _clients.Where(one => one.Key.NameLength != ClientShape.AnyLength)
+            .GroupBy(one => one.Value.Name, one => one.Value)
             .Select(shapes => (
                 new Holder(Holder.ClientType, shapes.Key),
                 shapes.Sum(client => client.Bytes.Sum()),
@@ -102,6 +105,20 @@ internal sealed class StateLedger(StateCensus first)
     ];
 
     private static long LargestOf(StateCensus census) => census.Holders.Values.DefaultIfEmpty().Max();
+
+    private long BytesOf(ClientShape shape) => _clients.GetValueOrDefault(shape)?.Bytes.Sum() ?? 0;
+
+    private void AddToClient(ClientShape shape, in NewState state, long bytes)
+    {
+        if (!_clients.TryGetValue(shape, out var known) && _clients.Count < 2 * ClientsKeptMax)
+        {
+            _clients[shape] = known = new Client();
+        }
+
+        known?.Bytes[(int)state.Kind] += bytes;
+        known?.Name = state.Client;
+        known?.Address = state.Address;
+    }
 
     private sealed class Client
     {

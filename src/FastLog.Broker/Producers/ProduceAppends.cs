@@ -52,9 +52,6 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
     private ProduceOperation _operation = null!;
     private DiskIntakes _intakes = null!;
     private StateBudget? _budget;
-
-    // The producer that this request has last asked about, if no replica knew it.
-    private long _unknownProducerId;
     private int _timeoutMs;
     private long _queuedAtMs;
     private long _chargedBytes;
@@ -85,14 +82,6 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
 
     private AppendRounds Rounds => IsInPass ? _context.State.Rounds : field ??= new();
 
-    /// <summary>Whether a producer has written to any partition here. Then it may write to further ones.</summary>
-    private Predicate<long> IsRunning => field ??= producerId =>
-    {
-        var isKnown = producerId != _unknownProducerId && _budget!.KnowsProducer(producerId);
-        _unknownProducerId = isKnown ? _unknownProducerId : producerId;
-        return isKnown;
-    };
-
     /// <summary>Begins a new life for one request.</summary>
     public void Begin(
         in RequestContext context, ProduceRequest request, ProduceOperation operation, DiskIntakes intakes)
@@ -101,7 +90,7 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
         operation.Begin(context, request.Acks);
         (_context, _operation, _intakes, _timeoutMs) = (context, operation, intakes, request.TimeoutMs);
         (Acks, IsTransactional, _budget) = (request.Acks, request.TransactionalId is not null, context.State.Budget);
-        (_openCount, _hasFailed, _isAbandoned, IsInPass, _unknownProducerId) = (1, false, false, true, -1);
+        (_openCount, _hasFailed, _isAbandoned, IsInPass) = (1, false, false, true);
     }
 
     /// <summary>The handler goes on later, with a copy of the bytes.</summary>
@@ -374,8 +363,7 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
             // A transaction's marker would add the producer anyway, and consumers wait while the transaction is open.
             var hasRoom = _sent.Header.IsTransactional
                 || _room is null
-                || _room.AdmitsProducer(
-                    Partition.Topic, Partition.Replica.Image.Replicas, _sent.Header.ProducerId, produce.IsRunning);
+                || _room.AdmitsProducer(Partition.Topic, Partition.Replica.Image.Replicas, _sent.Header.ProducerId);
             return hasRoom ? null : NoRoom;
         }
 
@@ -390,7 +378,7 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
 
             if (error == ErrorCode.None)
             {
-                _room?.AddProducer(Partition.Topic);
+                _room?.AddProducer(Partition.Topic, _sent.Header.ProducerId);
             }
 
             _room = null;

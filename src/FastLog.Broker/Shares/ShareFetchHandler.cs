@@ -67,18 +67,8 @@ internal sealed class ShareFetchHandler(ShareService shares, LeaderHints hints, 
         var bytes = (long)(partitionsCount - session.AdmittedCount) * StateCosts.ShareFetchedPartitionBytes;
         var isRunning = session.AdmittedCount > 0;
         session.AdmittedCount = Math.Max(session.AdmittedCount, partitionsCount);
-        if (bytes <= 0 || context.Room is not { } room)
-        {
-            return true;
-        }
-
-        // A running member gets the partitions that it is given.
-        if (isRunning)
-        {
-            room.Take(StateKind.ShareSessions, session.GroupId, bytes);
-        }
-
-        return isRunning || room.TryTake(StateKind.ShareSessions, session.GroupId, bytes);
+        return bytes <= 0
+            || (context.Room?.TryTake(StateKind.ShareSessions, session.GroupId, bytes, isRunning) ?? true);
     }
 
     private static ShareFetchResponse Refuse(ErrorCode error, string? message) =>

@@ -208,13 +208,11 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
             return ErrorCode.OffsetMetadataTooLarge;
         }
 
-        // Only a new group is refused for lack of memory. A consumer that cannot commit would stop its whole group.
-        if (offsets.Find(groupId, topic!.Value.Name, index) is null)
-        {
-            turn.Keep(StateKind.Offsets, groupId, StateCosts.OfOffset(metadata ?? ""));
-        }
-
-        return ErrorCode.None;
+        // The group is admitted, and a consumer that cannot commit would stop all of it.
+        return offsets.Find(groupId, topic!.Value.Name, index) is not null
+            || turn.TryKeep(StateKind.Offsets, groupId, StateCosts.OfOffset(metadata ?? ""), isRunning: true)
+                ? ErrorCode.None
+                : LogErrors.NoRoom;
     }
 
     private OffsetFetchResponse.OffsetFetchResponseTopics AddOffsets(

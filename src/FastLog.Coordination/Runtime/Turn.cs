@@ -138,10 +138,8 @@ public sealed class Turn
     }
 
     /// <summary>Takes room for new state. Without it the answer is <see cref="LogErrors.NoRoom"/>.</summary>
-    internal bool TryKeep(StateKind kind, string name, long bytes) => _room?.TryTake(kind, name, bytes) ?? true;
-
-    /// <summary>Counts new state that is kept however little room there is.</summary>
-    internal void Keep(StateKind kind, string name, long bytes) => _room?.Take(kind, name, bytes);
+    internal bool TryKeep(StateKind kind, string name, long bytes, bool isRunning = false) =>
+        _room?.TryTake(kind, name, bytes, isRunning) ?? true;
 
     /// <summary>Runs the <see cref="OnAppended"/> actions: the records are in the log, and replayed.</summary>
     internal void CompleteAppend()

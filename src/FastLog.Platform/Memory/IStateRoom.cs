@@ -7,9 +7,7 @@ internal interface IStateRoom
     /// <param name="kind">What is to be kept.</param>
     /// <param name="name">The topic, group or transactional id that it is kept for.</param>
     /// <param name="bytes">What it takes.</param>
-    bool TryTake(StateKind kind, string name, long bytes);
-
-    /// <summary>Takes room for a running client, which is never refused.</summary>
-    /// <inheritdoc cref="TryTake" path="/param"/>
-    void Take(StateKind kind, string name, long bytes);
+    /// <param name="isRunning">Whether it is for a further partition of a known group or session. That gets more room
+    /// than a newcomer.</param>
+    bool TryTake(StateKind kind, string name, long bytes, bool isRunning = false);
 }

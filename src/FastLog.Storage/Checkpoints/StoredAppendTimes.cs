@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using FastLog.Storage.Producers;
 using Microsoft.Extensions.Logging;
 
@@ -13,10 +14,15 @@ internal sealed class StoredAppendTimes(DirectoryResources resources, string dir
 {
     private readonly Lock _lock = new();
     private readonly AppendTimesFile _file = new(resources.Files, directory);
+
+    // The logs whose times must not wait for the next mark, each until it is stored up to an offset.
+    private readonly ConcurrentDictionary<TopicPartition, long> _hurried = [];
     private Dictionary<TopicPartition, (Guid TopicId, AppendTimes Times)> _logs = [];
     private bool _exists;
     private bool _isChanged;
     private long? _writtenMs;
+
+    private long StepMs => AppendTimes.StepMsOf(resources.ProducerIdExpirationMs);
 
     /// <summary>Reads the file.</summary>
     /// <param name="found">The logs that have a folder.</param>
@@ -32,33 +38,55 @@ internal sealed class StoredAppendTimes(DirectoryResources resources, string dir
                 _isChanged = true;
             }
 
+            // Batches that the file lacks came within a step after it was written, or a checkpoint would have written
+            // it again. If another broker has written them since, this mark is too early, and their timestamps count.
+            var latestMs = Math.Min(stored.WrittenMs + StepMs, resources.NowMs);
             _logs = [];
             foreach (var partition in found)
             {
-                if (stored.TryGetValue(partition, out var log))
+                var (topicId, times) = stored.Logs.GetValueOrDefault(partition, (Guid.Empty, new AppendTimes()));
+                if (_exists)
                 {
-                    _logs[partition] = log;
+                    times.Note(recoveryPoints[partition], latestMs, resources.ProducerIdExpirationMs);
                 }
-                else if (!_exists && recoveryPoints[partition] > 0)
+                else
                 {
-                    _logs[partition] = (Guid.Empty, new AppendTimes());
-                    _logs[partition].Times.NoteUntimed(recoveryPoints[partition]);
+                    times.NoteUntimed(recoveryPoints[partition]);
+                }
+
+                if (times.EndOffset > 0)
+                {
+                    _logs[partition] = (topicId, times);
                 }
             }
         }
     }
 
-    /// <summary>What is stored of a log. Kafka and earlier releases leave the file alone when a topic is made anew.
-    /// </summary>
-    public AppendTimes? Find(TopicPartition partition, Guid topicId)
+    /// <summary>What is stored of a log; null for nothing.</summary>
+    public AppendTimes? Find(TopicPartition partition, Guid topicId, long recoveryPoint)
     {
         lock (_lock)
         {
-            return _logs.TryGetValue(partition, out var log) && (log.TopicId == topicId || log.TopicId == Guid.Empty)
-                ? log.Times.Before(long.MaxValue)
-                : null;
+            if (!_logs.TryGetValue(partition, out var log))
+            {
+                return null;
+            }
+
+            if (log.TopicId == topicId || log.TopicId == Guid.Empty)
+            {
+                return log.Times.Before(long.MaxValue);
+            }
+
+            // Kafka and earlier releases leave the file alone when a topic is made anew.
+            var times = new AppendTimes();
+            times.NoteUntimed(recoveryPoint);
+            return times;
         }
     }
+
+    /// <summary>Has checkpoints write the file until it has a log's times up to an offset. It waits for no disk.
+    /// </summary>
+    public void Hurry(TopicPartition partition, long endOffset = 0) => _hurried[partition] = endOffset;
 
     /// <summary>Writes the times of the open logs if they have changed, at most once in the time between two marks.
     /// </summary>
@@ -69,19 +97,24 @@ internal sealed class StoredAppendTimes(DirectoryResources resources, string dir
     {
         lock (_lock)
         {
-            var stepMs = AppendTimes.StepMsOf(resources.ProducerIdExpirationMs);
-            if (!isLast && _writtenMs is { } writtenMs && Math.Abs(resources.NowMs - writtenMs) < stepMs)
+            if (!isLast && _hurried.IsEmpty && _writtenMs is { } lastMs && Math.Abs(resources.NowMs - lastMs) < StepMs)
             {
                 return;
             }
 
             foreach (var (partition, topicId, times) in logs)
             {
-                var stored = Find(partition, topicId) ?? new AppendTimes();
-                if (!times.Encode(nowMs: 0).AsSpan().SequenceEqual(stored.Encode(nowMs: 0)))
+                if (_logs.TryGetValue(partition, out var stored)
+                    ? stored.TopicId != topicId || !times.Encode(0).AsSpan().SequenceEqual(stored.Times.Encode(0))
+                    : times.EndOffset > 0)
                 {
                     _logs[partition] = (topicId, times);
                     _isChanged |= _exists || times.HasProducers;
+                }
+
+                if (_hurried.TryGetValue(partition, out var endOffset) && times.EndOffset >= endOffset)
+                {
+                    _hurried.TryRemove(new(partition, endOffset));
                 }
             }
 
@@ -92,41 +125,52 @@ internal sealed class StoredAppendTimes(DirectoryResources resources, string dir
         }
     }
 
-    /// <summary>Returns once no crash can bring back the times of batches from an offset on.</summary>
+    /// <summary>Forgets the times of a log's batches from an offset on, because others will take their place.</summary>
     public void Lower(TopicPartition partition, long endOffset)
     {
         lock (_lock)
         {
+            _hurried.TryRemove(partition, out _);
             if (_logs.TryGetValue(partition, out var log) && log.Times.EndOffset > endOffset)
             {
+                // A recent mark that a crash brings back keeps the new batches' producers long enough for any retry.
+                // So the usual cut, of which there can be thousands at once, leaves the file to the next checkpoint.
+                var soon = log.Times.Before(long.MaxValue)
+                    .Expire(resources.NowMs, resources.ProducerIdExpirationMs / 2);
                 log.Times.CutTo(endOffset);
-                if (_exists && !TryWrite())
+                WriteAtNextCheckpoint();
+                if (_exists && soon.OldEndOffset > endOffset)
                 {
-                    _file.Delete();
-                    (_exists, _isChanged, _writtenMs) = (false, true, null);
+                    TryWrite();
                 }
             }
         }
     }
 
-    /// <summary>Forgets logs that are gone. The file follows with its next change.</summary>
+    /// <summary>Forgets logs that are gone. The file follows before the next recovery point.</summary>
     public void Drop(IEnumerable<TopicPartition> partitions)
     {
         lock (_lock)
         {
             foreach (var partition in partitions)
             {
-                _logs.Remove(partition);
+                _hurried.TryRemove(partition, out _);
+                if (_logs.Remove(partition))
+                {
+                    WriteAtNextCheckpoint();
+                }
             }
         }
     }
+
+    private void WriteAtNextCheckpoint() => (_isChanged, _writtenMs) = (_isChanged || _exists, null);
 
     // Recovery points and cuts must go on, also on a full disk.
     private bool TryWrite()
     {
         try
         {
-            _isChanged = !_file.TryWrite(_logs);
+            _isChanged = !_file.TryWrite(new(resources.NowMs, _logs));
         }
         catch (DiskException refusal) when (refusal.IsRefused)
         {
@@ -134,6 +178,7 @@ internal sealed class StoredAppendTimes(DirectoryResources resources, string dir
             _isChanged = true;
         }
 
+        _writtenMs = _isChanged ? null : _writtenMs;
         _exists |= !_isChanged;
         return !_isChanged;
     }

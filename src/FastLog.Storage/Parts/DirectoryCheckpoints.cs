@@ -69,7 +69,7 @@ internal sealed class DirectoryCheckpoints(string path, DirectoryResources resou
         {
             HighWatermark = Math.Max(usesHighWatermark ? HighWatermarks[partition] : 0, JournaledEnds[partition]),
             CleanedOffset = CleanedOffsets[partition],
-            AppendTimes = AppendTimes.Find(partition, topicId),
+            AppendTimes = AppendTimes.Find(partition, topicId, RecoveryPoints[partition]),
             // Kafka and earlier releases do not note the start of every log each time it moves.
             NotedStart = StoredLogs.Contains(partition, topicId) ? LogStarts.FindLowest(partition) : null,
         };
@@ -171,6 +171,7 @@ internal sealed class DirectoryCheckpoints(string path, DirectoryResources resou
         }
 
         RaiseTombstoneOffsets([log]);
+        AppendTimes.Hurry(log.Partition);
     }
 
     /// <summary>Returns once no crash can bring back a checkpoint beyond a log's new end, except its start.</summary>

@@ -12,7 +12,11 @@ namespace FastLog.Storage;
 /// </summary>
 internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded, AppendTimes times)
 {
+    // Ages that were told a moment ago are too low by that moment, which only keeps producers for longer.
+    private const int ToldValidMs = 1000;
+
     private volatile ProducerStateTable _producers = loaded;
+    private volatile Told? _told;
 
     // The aborts that the table does not count and that may not be committed; null when their index cannot be read.
     private List<AbortedTransactionEntry>? _earlierAborts;
@@ -156,8 +160,19 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded, Ap
             return [];
         }
 
-        using var memory = set.InMemory();
-        return times.Encode(set.NowMs);
+        if (_producers.Count == 0 || times.UntimedEndOffset >= set.LogEndOffset)
+        {
+            return AppendTimes.AllUntimed;
+        }
+
+        var nowMs = set.NowMs;
+        if (_told is not { } told || Math.Abs(nowMs - told.AtMs) >= ToldValidMs)
+        {
+            using var memory = set.InMemory();
+            _told = told = new Told(times.Encode(nowMs), nowMs);
+        }
+
+        return told.Bytes;
     }
 
     /// <summary>Gives batches that were just copied their true age, and forgets the producers that are too old.
@@ -167,17 +182,23 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded, Ap
     /// <param name="committedEndOffset">Batches from here on are new, unless the source tells otherwise.</param>
     public void AgeCopies(ReadOnlySpan<byte> told, long committedEndOffset)
     {
-        using var memory = set.InMemory();
-        if (AppendTimes.Decode(told, set.NowMs) is { } source)
+        if (_producers.Count == 0)
         {
-            times.Adopt(source, set.LogEndOffset);
+            return;
         }
-        else
+
+        using var memory = set.InMemory();
+        if (!times.TryAdopt(told, set.NowMs, set.LogEndOffset))
         {
             times.NoteUntimed(Math.Min(committedEndOffset, set.LogEndOffset));
         }
 
-        _producers.ExpireIfGrown(times.Expire(set.NowMs, ExpirationMs));
+        _told = null;
+        if (_producers.ExpireIfGrown(times.Expire(set.NowMs, ExpirationMs)) > 0)
+        {
+            // Else a start would take the copied batches for new, and bring their producers back.
+            set.Home.Checkpoints?.AppendTimes.Hurry(set.Partition, times.EndOffset);
+        }
     }
 
     /// <inheritdoc cref="AppendTimes.Before"/>
@@ -192,6 +213,7 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded, Ap
     {
         using var memory = set.InMemory();
         times.CutTo(endOffset);
+        _told = null;
     }
 
     /// <summary>The producer snapshot at the start of a segment.</summary>
@@ -462,4 +484,6 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded, Ap
         using var memory = set.InMemory();
         return ProducerSnapshot.Encode(producers);
     }
+
+    private sealed record Told(byte[] Bytes, long AtMs);
 }

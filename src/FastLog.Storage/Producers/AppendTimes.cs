@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace FastLog.Storage.Producers;
 
 /// <summary>
-/// When the cluster took the batches that producers wrote to a log, as a few marks of offset and time. Producers age by
-/// these, because the timestamps of records can be of any age: Streams keeps those of its input, for example.
+/// When the cluster took the batches that producers wrote to a log, as a few marks of offset and time. They keep a
+/// producer whose timestamps are old while it writes: Streams keeps those of its input, for example.
 /// <para>A mark may be later than its batches, but never earlier. Batches after the last mark count as new. So a lost
 /// mark keeps producers for longer, and never lets a retry be stored twice. Used under the log's lock.</para>
 /// </summary>
@@ -19,13 +19,16 @@ internal sealed class AppendTimes
     // The batches below each offset were taken no later than its time.
     private readonly List<(long EndOffset, long TimeMs)> _marks = [];
 
-    // It never falls unless the log is cut, so a forgotten producer stays forgotten when the expiration is raised.
+    // It never falls unless the log is cut.
     private long _expiredEndOffset;
     private long _untimedEndOffset;
 
+    /// <summary>What a log tells when no mark keeps any of its producers.</summary>
+    public static byte[] AllUntimed { get; } = new AppendTimes { _untimedEndOffset = long.MaxValue }.Encode(nowMs: 0);
+
     /// <summary>
     /// Below this offset the marks tell only when this cluster came by the batches: they were mirrored, or Kafka or an
-    /// earlier release took them. There a producer expires by its timestamp too. Any thread may read it.
+    /// earlier release took them. There only its timestamp keeps a producer. Any thread may read it.
     /// </summary>
     public long UntimedEndOffset => Volatile.Read(ref _untimedEndOffset);
 
@@ -42,20 +45,8 @@ internal sealed class AppendTimes
     /// <summary>Reads what <see cref="Encode"/> gave; null when the bytes are something else.</summary>
     public static AppendTimes? Decode(ReadOnlySpan<byte> bytes, long nowMs)
     {
-        if (bytes.IsEmpty || bytes.Length % PairBytes != 0)
-        {
-            return null;
-        }
-
         var times = new AppendTimes();
-        (times._expiredEndOffset, times._untimedEndOffset) = ReadPair(bytes);
-        for (var rest = bytes[PairBytes..]; !rest.IsEmpty; rest = rest[PairBytes..])
-        {
-            var (endOffset, ageMs) = ReadPair(rest);
-            times._marks.Add((endOffset, nowMs - ageMs));
-        }
-
-        return times;
+        return times.TryAdopt(bytes, nowMs, long.MaxValue) ? times : null;
     }
 
     /// <summary>Gives the times as ages, so that the clocks of two brokers need not agree.</summary>
@@ -95,18 +86,35 @@ internal sealed class AppendTimes
         Volatile.Write(ref _untimedEndOffset, Math.Max(_untimedEndOffset, endOffset));
 
     /// <summary>Takes the times of the log that this one copies, which has the same batches below an offset.</summary>
-    public void Adopt(AppendTimes source, long endOffset)
+    /// <returns>False, and nothing is changed, when the bytes are not from <see cref="Encode"/>.</returns>
+    public bool TryAdopt(ReadOnlySpan<byte> source, long nowMs, long endOffset)
     {
-        var last = _marks.LastOrDefault();
+        if (source.IsEmpty || source.Length % PairBytes != 0)
+        {
+            return false;
+        }
+
+        var last = _marks.Count > 0 ? _marks[^1] : default;
+        var (expiredEndOffset, untimedEndOffset) = ReadPair(source);
+        _expiredEndOffset = Math.Max(_expiredEndOffset, expiredEndOffset);
         _marks.Clear();
-        _marks.AddRange(source._marks.Where(mark => mark.EndOffset > _expiredEndOffset));
-        _expiredEndOffset = Math.Max(_expiredEndOffset, source._expiredEndOffset);
-        Volatile.Write(ref _untimedEndOffset, source._untimedEndOffset);
+        for (var rest = source[PairBytes..]; !rest.IsEmpty; rest = rest[PairBytes..])
+        {
+            var (markOffset, ageMs) = ReadPair(rest);
+            if (markOffset > _expiredEndOffset)
+            {
+                _marks.Add((markOffset, nowMs - ageMs));
+            }
+        }
+
+        Volatile.Write(ref _untimedEndOffset, Math.Min(untimedEndOffset, endOffset));
         CutTo(endOffset);
         if (last.EndOffset > MarkedEndOffset)
         {
             _marks.Add(last);
         }
+
+        return true;
     }
 
     /// <summary>Forgets the batches from an offset on, because others will take their place.</summary>
@@ -117,10 +125,12 @@ internal sealed class AppendTimes
             _expiredEndOffset = endOffset;
             _marks.Clear();
         }
-        else if (_marks.FindIndex(mark => mark.EndOffset >= endOffset) is >= 0 and var last)
+
+        // The earliest mark that reaches the offset stays, and ends there.
+        for (var i = _marks.Count - 1; i >= 0 && _marks[i].EndOffset >= endOffset; i--)
         {
-            _marks[last] = (endOffset, _marks[last].TimeMs);
-            _marks.RemoveRange(last + 1, _marks.Count - last - 1);
+            _marks[i] = (endOffset, _marks[i].TimeMs);
+            _marks.RemoveRange(i + 1, _marks.Count - i - 1);
         }
 
         Volatile.Write(ref _untimedEndOffset, Math.Min(_untimedEndOffset, endOffset));
@@ -129,8 +139,9 @@ internal sealed class AppendTimes
     /// <summary>A copy that knows only of the batches below an offset.</summary>
     public AppendTimes Before(long endOffset)
     {
-        var copy = new AppendTimes();
-        copy.Adopt(this, endOffset);
+        var copy = new AppendTimes { _expiredEndOffset = _expiredEndOffset, _untimedEndOffset = _untimedEndOffset };
+        copy._marks.AddRange(_marks);
+        copy.CutTo(endOffset);
         return copy;
     }
 

@@ -7,16 +7,15 @@ namespace FastLog.Storage.Producers;
 /// <param name="TimeMs">What happened at this time, or before it, is too long ago.</param>
 internal readonly record struct ProducerExpiry(long EndOffset, long UntimedEndOffset, long TimeMs)
 {
-    public bool AppliesTo(ProducerState producer)
-    {
-        var lastOffset = producer.Batches.Count > 0 ? producer.Batches.Newest.LastOffset : -1;
-        var hasOldTimestamp = producer.LastTimestampMs <= TimeMs;
+    /// <summary>No mark keeps the producers of the batches below this offset.</summary>
+    public long OldEndOffset => Math.Max(EndOffset, UntimedEndOffset);
 
-        // A snapshot does not keep the offset of a transaction's marker. But a broker's clock has stamped the marker.
-        var endsWithMarker = lastOffset < 0 || producer.CoordinatorEpoch >= 0;
-        return producer.TransactionFirstOffset == ProducerState.NoTransaction
-            && (lastOffset < EndOffset
-                ? hasOldTimestamp || !endsWithMarker
-                : hasOldTimestamp && lastOffset < UntimedEndOffset);
-    }
+    /// <summary>
+    /// A producer must be old by its timestamp, which is Kafka's rule, and by the marks too. So a wrong mark, as after
+    /// a jump of the clock or a rollback, never forgets a producer that Kafka would keep.
+    /// </summary>
+    public bool AppliesTo(ProducerState producer) =>
+        producer.TransactionFirstOffset == ProducerState.NoTransaction
+        && producer.LastTimestampMs <= TimeMs
+        && (producer.Batches.Count == 0 || producer.Batches.Newest.LastOffset < OldEndOffset);
 }

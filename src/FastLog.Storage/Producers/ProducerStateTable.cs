@@ -24,6 +24,10 @@ internal sealed partial class ProducerStateTable
     // A table that is being filled grows by so many and an eighth between two scans, which keeps their cost linear.
     public const int GrowthMin = 16;
 
+    // Where the marks are lost or wrong, a producer with old timestamps looks expired, but may be about to send a batch
+    // again. So a replay or a copy leaves so many of them, those that wrote last, to the broker's next check.
+    public const int SparedCount = 64;
+
     private readonly Dictionary<long, ProducerState> _producers = [];
     private int _scannedCount;
 
@@ -181,14 +185,31 @@ internal sealed partial class ProducerStateTable
     }
 
     /// <summary>Forgets producers that wrote nothing for so long, unless a transaction of theirs is open.</summary>
-    public int Expire(in ProducerExpiry expiry)
+    /// <param name="expiry">Which producers those are.</param>
+    /// <param name="sparedCount">How many of them stay all the same: those that wrote last.</param>
+    public int Expire(in ProducerExpiry expiry, int sparedCount = 0)
     {
         ExpireGuards(expiry.TimeMs);
         int before = _producers.Count;
+        PriorityQueue<long, long>? spared = null;
         foreach ((long id, ProducerState producer) in _producers)
         {
-            if (expiry.AppliesTo(producer))
+            if (!expiry.AppliesTo(producer))
+            {
+                continue;
+            }
+
+            if (sparedCount == 0 || producer.Batches.Count == 0)
+            {
                 _producers.Remove(id);
+                continue;
+            }
+
+            (spared ??= new()).Enqueue(id, producer.Batches.Newest.LastOffset);
+            if (spared.Count > sparedCount)
+            {
+                _producers.Remove(spared.Dequeue());
+            }
         }
 
         _scannedCount = _producers.Count;
@@ -204,13 +225,9 @@ internal sealed partial class ProducerStateTable
     /// For a replay or a copy of old batches. The leader forgot their producers one by one, and all of them together
     /// may not fit the heap.
     /// </summary>
-    public void ExpireIfGrown(in ProducerExpiry expiry)
-    {
-        if (Count >= _scannedCount + (_scannedCount / 8) + GrowthMin)
-        {
-            Expire(expiry);
-        }
-    }
+    /// <returns>How many were forgotten.</returns>
+    public int ExpireIfGrown(in ProducerExpiry expiry) =>
+        Count >= _scannedCount + (_scannedCount / 8) + GrowthMin ? Expire(expiry, SparedCount) : 0;
 
     // A transaction that is still open here has lost its records with the log's start.
     private void Reset(long markerOffset)

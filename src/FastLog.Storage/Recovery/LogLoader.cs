@@ -369,7 +369,10 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
         _transactions.FitTo(segments[^1]);
         var times = request.AppendTimes?.Before(end) ?? new();
         var expiry = times.Expire(store.Resources.NowMs, store.Resources.ProducerIdExpirationMs);
-        var replay = new ProducerReplay(store, names, segments, start, MayHaveGaps, MakeReady, expiry);
+        var replay = new ProducerReplay(store, names, segments, start, MayHaveGaps, MakeReady, expiry)
+        {
+            FollowsCleanStop = request.IsClean,
+        };
         var producers = replay.Rebuild(_transactions.Unindexed);
         _scannedBytes += replay.WalkedBytes;
         _transactions.Flush(_segments);

@@ -39,6 +39,9 @@ internal sealed class ProducerReplay(
     /// <summary>From which offset on a walk fills a segment's transaction index; null for not at all.</summary>
     private delegate long? IndexFrom(LogSegment segment, long walkStart);
 
+    /// <summary>Whether the log was closed cleanly, so that no batch was on its way.</summary>
+    public bool FollowsCleanStop { get; init; }
+
     /// <summary>Bytes walked over.</summary>
     public long WalkedBytes { get; private set; }
 
@@ -125,7 +128,7 @@ internal sealed class ProducerReplay(
                 .Where(segment => segment.NextOffset > from && segment.BaseOffset < endOffset)
                 .All(segment => TryReplay(segment, from, endOffset, indexFrom)))
             {
-                _table.Expire(expiry);
+                _table.Expire(expiry, ProducerStateTable.SparedCount);
                 return from;
             }
         }
@@ -170,7 +173,7 @@ internal sealed class ProducerReplay(
             if (TryLoad(offset))
             {
                 // A log that nobody writes to would keep its idle producers for ever.
-                _table.Expire(expiry);
+                _table.Expire(expiry, FollowsCleanStop ? 0 : ProducerStateTable.SparedCount);
                 return offset;
             }
 

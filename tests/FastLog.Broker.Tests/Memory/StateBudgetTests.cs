@@ -5,8 +5,10 @@ using FastLog.Hosting;
 using FastLog.Platform.Memory;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Security;
 using FastLog.Storage;
 using FastLog.Testing.Brokers;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FastLog.Broker.Tests.Memory;
 
@@ -127,25 +129,70 @@ public sealed class StateBudgetTests
     }
 
     [Fact]
-    public async Task Running_groups_and_producers_get_further_partitions_when_nothing_is_free()
+    public async Task Running_groups_and_producers_get_further_partitions_when_newcomers_are_refused()
     {
         await using var broker = await StartAsync();
         using var client = broker.Connect();
         client.CreateTopic("other", 1);
         Assert.Equal([ErrorCode.None], client.Write("t", producerId: 7));
 
-        // Each group is admitted with its own cost, and then has ten offsets too.
-        var all = Enumerable.Range(0, PartitionsCount).ToArray();
-        Fill(number => client.Commit(new string('g', number), "t", all)[0], NoRoom);
-        Fill(number => client.Write("t", TriesMax + number, PartitionsCount)[0], ErrorCode.NotEnoughReplicas);
-        Assert.All(client.Commit("first", "t", all), error => Assert.Equal(ErrorCode.None, error));
-        broker.Server.Budget!.Count();
-        Assert.Equal(0, broker.Server.Budget.FreeBytesIfShort);
+        Fill(number => client.Commit(new string('g', number), "t", 0)[0], NoRoom);
+        Fill(number => client.Write("t", TriesMax + number)[0], ErrorCode.NotEnoughReplicas);
+        Assert.Equal([NoRoom], client.Commit("billing", "t", 0));
 
         using var reconnected = broker.Connect();
         Assert.Equal([ErrorCode.None], reconnected.Commit("first", "other", 0));
         Assert.Equal([ErrorCode.None], reconnected.Write("other", producerId: 7));
         Assert.Equal([ErrorCode.NotEnoughReplicas], reconnected.Write("other", producerId: 8));
+    }
+
+    [Fact]
+    public async Task Admitted_groups_that_go_on_to_commit_many_partitions_leave_room_for_others()
+    {
+        await using var broker = await StartAsync();
+        using var client = broker.Connect();
+        var count = Fill(number => client.Commit($"job-{number:D3}", "t", 0)[0], NoRoom);
+        var all = Enumerable.Range(0, PartitionsCount).ToArray();
+
+        var errors = Enumerable.Range(1, count - 1).SelectMany(number => client.Commit($"job-{number:D3}", "t", all));
+
+        Assert.Contains(NoRoom, errors.ToList());
+        Assert.InRange(UsedRatio(broker.Server), 0.8, 0.9);
+        Assert.Equal([ErrorCode.None], client.Commit("billing-service", "t", 0));
+    }
+
+    [Fact]
+    public async Task A_leak_of_producers_does_not_pass_as_running_by_way_of_a_small_topic()
+    {
+        await using var broker = await StartAsync();
+        using var client = broker.Connect();
+        client.CreateTopic("log", 1);
+        for (var id = 1; id <= 120; id++)
+        {
+            client.Write("log", id);
+            client.Write("t", id, PartitionsCount);
+        }
+
+        Assert.InRange(UsedRatio(broker.Server), 0.8, 0.92);
+        client.ClientId = "billing-service-of-the-shop";
+        Assert.Equal([ErrorCode.None], client.Write("log", TriesMax));
+    }
+
+    [Fact]
+    public void The_replicas_are_not_asked_again_about_a_refused_producer()
+    {
+        var askedCount = 0;
+        using var budget = new StateBudget(1, heapBytes: 0, _ => { }, new ManualClock(), NullLogger.Instance)
+        {
+            KnowsProducer = _ => ++askedCount < 0,
+        };
+        var room = new ClientRoom(budget, new KafkaPrincipal("User", "app"), "app", "host");
+
+        Assert.False(room.AdmitsProducer("t", [], producerId: 7));
+        Assert.False(room.AdmitsProducer("t", [], producerId: 7));
+        Assert.Equal(1, askedCount);
+        room.AddProducer("other", producerId: 7);
+        Assert.False(budget.IsStranger(7));
     }
 
     [Fact]
@@ -359,7 +406,7 @@ public sealed class StateBudgetTests
 
         Assert.Contains("group 'workers' has", FindCheck(broker.Server)!.Reason);
         Assert.Equal(ErrorCode.None, client.OpenShareSession("others", "m", topicId, PartitionsCount));
-        var further = StateRequests.ShareFetch("workers", "running", topicId, 2 * PartitionsCount);
+        var further = StateRequests.ShareFetch("workers", "running", topicId, PartitionsCount + 2);
         further.ShareSessionEpoch = 1;
         Assert.Equal(ErrorCode.None, client.Send(further, 1).ErrorCode);
     }
@@ -410,6 +457,13 @@ public sealed class StateBudgetTests
 
         Assert.Equal(refusal, error);
         return number;
+    }
+
+    private static double UsedRatio(BrokerServer server)
+    {
+        server.Budget!.Count();
+        var census = server.Budget.Report().Census;
+        return (double)census.UsedBytes / census.BoundBytes;
     }
 
     private static HealthCheck? FindCheck(BrokerServer server)

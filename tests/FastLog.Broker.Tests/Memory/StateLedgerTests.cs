@@ -34,6 +34,40 @@ public sealed class StateLedgerTests
     }
 
     [Fact]
+    public void Running_clients_get_more_than_newcomers_but_the_largest_stops_first_and_all_have_a_ceiling()
+    {
+        Fill(_ => ("leak", "leaking"), isRunning: true);
+        Assert.Equal(0.85, UsedRatio, 0.001);
+        Fill(number => ($"topic {number}", $"client {number}"), isRunning: true);
+        Assert.Equal(17.0 / 16, UsedRatio, 0.001);
+    }
+
+    [Fact]
+    public void A_running_producer_is_refused_for_a_follower_that_has_nothing_left()
+    {
+        Assert.True(_ledger.Admits(Producers("t", "client"), freeBytesMax: StepBytes / 2, isRunning: true));
+        Assert.False(_ledger.Admits(Producers("t", "client"), freeBytesMax: 0, isRunning: true));
+    }
+
+    [Fact]
+    public void A_leak_whose_names_have_many_lengths_leaves_room_for_other_clients()
+    {
+        var leak = Producers("t", "leaking");
+        for (var i = 0; i < 10_000; i++)
+        {
+            var shape = leak.Shape with { NameLength = 5 + (i % 20) };
+            var state = leak with { Holder = new("group", $"{i}"), Shape = shape };
+            if (_ledger.Admits(state))
+            {
+                _ledger.Add(state);
+            }
+        }
+
+        Assert.Equal(16.0 / 17, UsedRatio, 0.001);
+        Assert.Equal(_ledger.UsedBytes, Assert.Single(_ledger.LargestClients(5)).Bytes);
+    }
+
+    [Fact]
     public void A_client_counts_for_less_when_entries_go_and_is_forgotten_with_the_last()
     {
         _ledger.Add(Producers("t", "client", 4000));
@@ -113,9 +147,11 @@ public sealed class StateLedgerTests
         return census;
     }
 
-    private void Fill(Func<int, (string Topic, string Client)> next)
+    private void Fill(Func<int, (string Topic, string Client)> next, bool isRunning = false)
     {
-        for (var i = 0; next(i) is var (topic, client) && _ledger.Admits(Producers(topic, client)); i++)
+        for (var i = 0;
+            next(i) is var (topic, client) && _ledger.Admits(Producers(topic, client), isRunning: isRunning);
+            i++)
         {
             _ledger.Add(Producers(topic, client));
         }

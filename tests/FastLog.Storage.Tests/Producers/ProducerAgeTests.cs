@@ -4,13 +4,14 @@ using FastLog.Storage.Producers;
 
 namespace FastLog.Storage.Tests.Producers;
 
-/// <summary>A producer ages by when the cluster took its last batch, whatever its records' timestamps are.</summary>
+/// <summary>A producer expires when the cluster took its last batch long ago, and its timestamp is old too.</summary>
 public sealed class ProducerAgeTests
 {
     private const long Hour = 3_600_000;
     private const long Day = 24 * Hour;
     private const long LongAgoMs = 1;
     private const int Count = 200;
+    private const int Spared = ProducerStateTable.SparedCount;
 
     public enum Break
     {
@@ -54,6 +55,7 @@ public sealed class ProducerAgeTests
 
         await BreakAsync(stand, kind);
 
+        Assert.Equal(kind == Break.CleanStop ? 0 : Spared, stand.Log.ExpireProducers(Day));
         Assert.Equal([0, 1000, 1001, 1002], IdsOf(stand));
         Assert.Equal(0, stand.Log.LastStableOffset(stand.Log.LogEndOffset));
         stand.Clock.NowMs += 12 * Hour;
@@ -61,13 +63,129 @@ public sealed class ProducerAgeTests
     }
 
     [Fact]
-    public void A_timestamp_in_the_future_keeps_no_producer()
+    public void No_producer_is_forgotten_before_its_timestamp_is_old()
     {
         var stand = new LogStand();
         Write(stand, firstId: 0, 1, stand.Clock.NowMs + (Hour / 2));
         stand.Clock.NowMs += Day;
+        Assert.Equal(0, stand.Log.ExpireProducers(Day));
+
+        stand.Clock.NowMs += Hour / 2;
+        Assert.Equal(1, stand.Log.ExpireProducers(Day));
+    }
+
+    [Fact]
+    public void A_clock_that_goes_back_and_is_corrected_forgets_no_live_producer()
+    {
+        var stand = new LogStand();
+        Write(stand, firstId: 0, Count, stand.Clock.NowMs);
+        stand.Clock.NowMs -= 2 * Day;
+        stand.Log.ExpireProducers(Day);
+        stand.Clock.NowMs += 2 * Day;
+
+        Assert.Equal(0, stand.Log.ExpireProducers(Day));
+    }
+
+    [Fact]
+    public void What_another_release_wrote_beside_an_old_file_goes_by_its_timestamps()
+    {
+        var stand = new LogStand();
+        Write(stand, firstId: 0, 1, stand.Clock.NowMs);
+        stand.Directory.CheckpointRecoveryPoints();
+        var file = FileOf(stand);
+        var before = file.ReadBytes();
+        Write(stand, firstId: 1, Count, stand.Clock.NowMs);
+        stand.Clock.NowMs += 14 * Day;
+        Write(stand, firstId: 1000, 1, stand.Clock.NowMs);
+        stand.Directory.CheckpointRecoveryPoints();
+        file.WriteBytes(before);
+
+        stand.Kill();
+
+        Assert.Equal(Spared, stand.Log.ExpireProducers(Day));
+        Assert.Equal([1000], IdsOf(stand));
+    }
+
+    [Fact]
+    public void Batches_that_came_just_after_the_file_was_written_keep_their_producers()
+    {
+        var stand = new LogStand();
+        Write(stand, firstId: 0, 1, LongAgoMs);
+        stand.Directory.CheckpointRecoveryPoints();
+        stand.Clock.NowMs += Hour / 2;
+        Write(stand, firstId: 1, Count, LongAgoMs);
+        stand.Directory.CheckpointRecoveryPoints();
+        stand.Clock.NowMs += Day - 1;
+
+        stand.Kill();
 
         Assert.Equal(1, stand.Log.ExpireProducers(Day));
+    }
+
+    [Fact]
+    public void The_ages_of_copied_batches_are_stored_with_the_next_recovery_point()
+    {
+        var stand = new LogStand();
+        Write(stand, firstId: 0, 1, LongAgoMs);
+        stand.Directory.CheckpointRecoveryPoints();
+        for (var id = 1; id <= Count; id++)
+        {
+            stand.MustAppend(TestBatches.Stored(Batch(id, LongAgoMs), id, 0), AppendOrigin.Replication);
+            stand.Log.AgeCopies(AppendTimes.AllUntimed, long.MaxValue);
+        }
+
+        stand.Flush();
+        stand.Directory.CheckpointRecoveryPoints();
+        stand.Kill();
+
+        Assert.Equal(Spared, stand.Log.ProducersCount);
+    }
+
+    [Fact]
+    public void A_topic_that_is_made_again_does_not_get_the_times_of_the_one_before()
+    {
+        var stand = new LogStand(logs: 2);
+        Write(stand, firstId: 0, 2 * Count, LongAgoMs);
+        stand.Directory.CheckpointRecoveryPoints();
+        FileOf(stand).Delete();
+        stand.Kill();
+        stand.Directory.CheckpointRecoveryPoints();
+        stand.Delete();
+        stand.Logs[0] = stand.Directory.CreateOrOpen(LogStand.Partition, LogStand.TopicId, stand.Config);
+        Write(stand, firstId: 1000, Count, LongAgoMs);
+        stand.Directory.CheckpointRecoveryPoints();
+
+        stand.Kill();
+
+        Assert.Equal(0, stand.Log.ExpireProducers(Day));
+        Assert.Equal(Count, stand.Log.ProducersCount);
+    }
+
+    [Fact]
+    public void A_cut_of_recent_batches_leaves_the_file_to_the_next_checkpoint()
+    {
+        var stand = new LogStand();
+        Write(stand, firstId: 0, 10, LongAgoMs);
+        stand.Directory.CheckpointRecoveryPoints();
+
+        stand.Log.TruncateTo(5);
+        Assert.Equal(10, FileOf(stand).Read().Logs[LogStand.Partition].Times.EndOffset);
+        stand.Directory.CheckpointRecoveryPoints();
+        Assert.Equal(5, FileOf(stand).Read().Logs[LogStand.Partition].Times.EndOffset);
+    }
+
+    [Fact]
+    public void Telling_and_taking_ages_allocates_nothing()
+    {
+        var (leader, copy) = (new LogStand(), new LogStand());
+        Write(leader, firstId: 0, 1, LongAgoMs);
+        Write(copy, firstId: 0, 1, LongAgoMs);
+        copy.Log.AgeCopies(leader.Log.TellAppendTimes(0, 1), 1);
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        copy.Log.AgeCopies(leader.Log.TellAppendTimes(0, 1), 1);
+
+        Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
     }
 
     [Fact]
@@ -98,21 +216,8 @@ public sealed class ProducerAgeTests
 
         Assert.Equal(0, stand.Log.ExpireProducers(Day));
         stand.Kill();
+        stand.Log.ExpireProducers(Day);
         Assert.Equal([100, 101, 102], IdsOf(stand));
-    }
-
-    [Fact]
-    public void Forgotten_producers_stay_forgotten_when_the_expiration_is_raised()
-    {
-        var stand = new LogStand();
-        Write(stand, firstId: 0, Count, stand.Clock.NowMs);
-        stand.Clock.NowMs += Hour;
-        Assert.Equal(Count, stand.Log.ExpireProducers(Hour));
-        stand.Directory.CheckpointRecoveryPoints();
-
-        stand.Kill();
-
-        Assert.Empty(IdsOf(stand));
     }
 
     [Theory]
@@ -122,7 +227,7 @@ public sealed class ProducerAgeTests
     {
         const int AllCount = 30_000;
         var (table, countMax) = (new ProducerStateTable(), 0);
-        var expiry = new ProducerExpiry(AllCount - liveCount, UntimedEndOffset: 0, TimeMs: 0);
+        var expiry = new ProducerExpiry(AllCount - liveCount, UntimedEndOffset: 0, LongAgoMs);
         for (var id = 0; id < AllCount; id++)
         {
             RecordBatchHeader.TryRead(TestBatches.Stored(Batch(id, LongAgoMs), id, 0), out var header);
@@ -131,7 +236,7 @@ public sealed class ProducerAgeTests
             table.ExpireIfGrown(expiry);
         }
 
-        Assert.InRange(countMax, liveCount, liveCount + ProducerStateTable.GrowthMin);
+        Assert.InRange(countMax, liveCount, MostFor(liveCount));
     }
 
     [Theory]
@@ -165,7 +270,7 @@ public sealed class ProducerAgeTests
         }
 
         Assert.Equal(24 * 10, leader.Log.ProducersCount);
-        Assert.InRange(countMax, 0, leader.Log.ProducersCount + ProducerStateTable.GrowthMin);
+        Assert.InRange(countMax, 0, MostFor(leader.Log.ProducersCount));
         Assert.InRange(leader.Log.TellAppendTimes(0, end).Length, 1, 16 * (AppendTimes.StepsCount + 2));
         Assert.Empty(leader.Log.TellAppendTimes(end - 1, highWatermark: end - 1));
         foreach (var laterMs in new[] { 0, 12 * Hour })
@@ -184,14 +289,14 @@ public sealed class ProducerAgeTests
     [InlineData(null)] // As Kafka and earlier releases leave a directory.
     [InlineData("2\nof a later release\n")]
     [InlineData("1\n00000000\n")]
-    public void Without_stored_times_only_batches_below_the_recovery_point_go_by_their_timestamps(string? content)
+    public void Without_stored_times_the_last_writers_and_those_beyond_the_recovery_point_stay(string? content)
     {
         var stand = new LogStand();
         Write(stand, firstId: 0, Count, LongAgoMs);
         Write(stand, firstId: 1000, 1, stand.Clock.NowMs);
         stand.Directory.CheckpointRecoveryPoints();
         Write(stand, firstId: 2000, 1, LongAgoMs);
-        var file = new SideFile(stand.Files, Path.Combine(stand.RootPath, AppendTimesFile.Name));
+        var file = FileOf(stand);
         file.Delete();
         if (content is not null)
         {
@@ -199,9 +304,12 @@ public sealed class ProducerAgeTests
         }
 
         stand.Kill();
+        Assert.True(stand.Append(Batch(Count - Spared, LongAgoMs)).IsDuplicate);
+        Assert.Equal(Spared, stand.Log.ExpireProducers(Day));
         Assert.Equal([1000, 2000], IdsOf(stand));
         stand.Directory.CheckpointRecoveryPoints();
         stand.Kill();
+        stand.Log.ExpireProducers(Day);
         Assert.Equal([1000, 2000], IdsOf(stand));
     }
 
@@ -209,17 +317,21 @@ public sealed class ProducerAgeTests
     public void The_first_version_of_the_file_is_read()
     {
         var stand = new LogStand();
-        var file = new AppendTimesFile(stand.Files, stand.RootPath);
+        var file = FileOf(stand);
         file.WriteText(
-            "1\norders-0 00010203-0405-0607-0809-0a0b0c0d0e0f "
-            + "AAAAAAAAAAUAAAAAAAAAAwAAAAAAAAAJ/////////Bg=\n1acc723c\n");
+            "1\n1500\norders-0 00010203-0405-0607-0809-0a0b0c0d0e0f "
+            + "AAAAAAAAAAUAAAAAAAAAAwAAAAAAAAAJ/////////Bg=\n2cfd3b68\n");
 
-        var (topicId, times) = file.Read()[LogStand.Partition];
+        var (topicId, times) = file.Read().Logs[LogStand.Partition];
 
         Assert.Equal(LogStand.TopicId, topicId);
         Assert.Equal(new ProducerExpiry(5, 3, 999), times.Expire(nowMs: 1999, expirationMs: 1000));
         Assert.Equal(new ProducerExpiry(9, 3, 1000), times.Expire(nowMs: 2000, expirationMs: 1000));
     }
+
+    private static AppendTimesFile FileOf(LogStand stand) => new(stand.Files, stand.RootPath);
+
+    private static int MostFor(int liveCount) => ((liveCount + Spared) * 9 / 8) + ProducerStateTable.GrowthMin;
 
     private static LogStand StandFor(Break kind) => new(options: kind == Break.PowerCutAfterSnapshot
         ? LogStand.Options with { SnapshotRule = new(1, 0, 0, 1) }
