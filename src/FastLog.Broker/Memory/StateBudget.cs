@@ -149,6 +149,11 @@ internal sealed class StateBudget : IDisposable
         lock (_counting)
         {
             var census = new StateCensus(_heapBytes);
+            lock (_lock)
+            {
+                _ledger.BeginCensus();
+            }
+
             _count(census);
             if (NowMs - _strangersSinceMs >= StrangersKeptMs)
             {

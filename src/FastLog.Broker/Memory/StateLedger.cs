@@ -16,6 +16,10 @@ internal sealed class StateLedger(StateCensus first)
 
     private readonly Dictionary<ClientShape, Client> _clients = [];
     private readonly long[] _addedBytes = new long[StateCensus.Kinds.Length];
+
+    // What was added while the census was being taken. It may have missed that, which does not mean that entries went.
+    private readonly long[] _lateBytes = new long[StateCensus.Kinds.Length];
+    private bool _isCounting;
     private long _countedBytes = first.UsedBytes;
     private long _largestBytes = LargestOf(first);
 
@@ -52,6 +56,7 @@ internal sealed class StateLedger(StateCensus first)
         var bytes = Census.CostOf(state.Kind, state.Bytes);
         AddedBytes += bytes;
         _addedBytes[(int)state.Kind] += bytes;
+        _lateBytes[(int)state.Kind] += _isCounting ? bytes : 0;
         CollectionsMarshal.GetValueRefOrAddDefault(Census.Holders, state.Holder, out _) += bytes;
         AddToClient(state.Shape, state, bytes);
         if (state.Shape.NameLength > 0)
@@ -60,17 +65,21 @@ internal sealed class StateLedger(StateCensus first)
         }
     }
 
+    /// <summary>A census begins, and clients go on adding meanwhile.</summary>
+    public void BeginCensus() => _isCounting = true;
+
     /// <summary>Goes on from a new census.</summary>
     public void Follow(StateCensus census)
     {
         for (var kind = 0; kind < _addedBytes.Length; kind++)
         {
             var expectedBytes = Census.Bytes[kind] + _addedBytes[kind];
-            if (census.Bytes[kind] < expectedBytes)
+            var keptBytes = census.Bytes[kind] + _lateBytes[kind];
+            if (keptBytes < expectedBytes)
             {
                 foreach (var client in _clients.Values)
                 {
-                    client.Bytes[kind] = (long)((double)client.Bytes[kind] * census.Bytes[kind] / expectedBytes);
+                    client.Bytes[kind] = (long)((double)client.Bytes[kind] * keptBytes / expectedBytes);
                 }
             }
         }
@@ -84,6 +93,8 @@ internal sealed class StateLedger(StateCensus first)
         }
 
         Array.Clear(_addedBytes);
+        Array.Clear(_lateBytes);
+        _isCounting = false;
         (Census, AddedBytes, _countedBytes, _largestBytes) = (census, 0, census.UsedBytes, LargestOf(census));
     }
 

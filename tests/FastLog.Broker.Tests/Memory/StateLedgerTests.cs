@@ -80,6 +80,17 @@ public sealed class StateLedgerTests
     }
 
     [Fact]
+    public void A_client_keeps_what_it_has_added_while_a_census_was_taken()
+    {
+        _ledger.Add(Producers("t", "client", 1000));
+        _ledger.BeginCensus();
+        _ledger.Add(Producers("t", "client", 3000));
+        _ledger.Follow(CensusOf(1000));
+
+        Assert.Equal(4000, _ledger.LargestClients(1)[0].Bytes);
+    }
+
+    [Fact]
     public void Only_the_largest_clients_are_kept()
     {
         const int Count = 3 * StateLedger.ClientsKeptMax;

@@ -214,7 +214,8 @@ public sealed class ProducerAgeTests
         stand.Log.TruncateTo(5);
         Write(stand, firstId: 100, 3, LongAgoMs);
 
-        Assert.Equal(0, stand.Log.ExpireProducers(Day));
+        Assert.Equal(5, stand.Log.ExpireProducers(Day));
+        Assert.Equal([100, 101, 102], IdsOf(stand));
         stand.Kill();
         stand.Log.ExpireProducers(Day);
         Assert.Equal([100, 101, 102], IdsOf(stand));
