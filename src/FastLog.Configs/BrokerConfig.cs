@@ -93,7 +93,7 @@ public sealed partial record BrokerConfig
     public required long QueuedRequestBytesMax { get; init; }
 
     /// <summary>How many bytes of free blocks each pool of the network keeps for the next requests.</summary>
-    public long PooledBytesMax => MemoryDefaults.PooledBytesFor(QueuedRequestBytesMax);
+    public long PooledBytesMax => new TrafficShares(QueuedRequestBytesMax).PooledBytes;
 
     /// <summary><c>max.connections</c>.</summary>
     public required int ConnectionsMax { get; init; }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using FastLog.Security;
 
 namespace FastLog.Configs;
 
@@ -14,18 +15,27 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
     internal const string QueuedKey = "queued.max.request.bytes";
 
     private const string RequestKey = "socket.request.max.bytes";
+    private const string ConnectionsKey = "max.connections";
     private const string TailCacheKey = "log.append.buffer.bytes";
     private const string FetchersKey = "num.replica.fetchers";
     private const long KiB = 1024;
     private const long MiB = 1024 * KiB;
     private const long RequestDivisor = 32;
+    private const long RequestHeadBytes = 64 * KiB;
     private const long RequestBytesPerEntry = 512;
 
     // The runtime's code, the threads' stacks, codecs, the kernel's socket buffers, and pages on their way to the disk.
     private const long BesideHeapBytes = 112 * MiB;
 
-    // From here on, connections would have to be tens of thousands to fill the memory.
+    // Below this, the buffers of sockets are kept small, and count as part of their connections.
     private const long RoomyBytes = 1024 * MiB;
+
+    // What a connection holds beside the shares of TrafficShares: its objects and its smallest buffers.
+    private const long PlainConnectionBytes = 24 * KiB;
+    private const long CostlyConnectionBytes = 64 * KiB;
+
+    // From here on, the limit of open files is what bounds connections.
+    private const long ConnectionsCountMax = 65_536;
 
     // The tail caches of all directories share this part of the memory. More cores write more, and their readers lag
     // by more bytes, so up to that bound the cache grows with them.
@@ -41,8 +51,6 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
     // A key, and by what the memory is divided for it.
     private static readonly (string Key, long Divisor)[] OfNode =
     [
-        (QueuedKey, 16),
-        (RequestKey, RequestDivisor),
         ("log.cleaner.dedupe.buffer.size", 16),
         (TieringConfig.CacheKey, 16),
         (IcebergConfig.BufferKey, 16),
@@ -61,19 +69,20 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
     ];
 
     // The same, below a roomy limit. The kernel would let the buffers of each socket grow to megabytes.
-    private static readonly (string Key, long Divisor)[] OfConnections =
+    private static readonly (string Key, long Divisor)[] OfSockets =
     [
-        ("max.connections", 512 * KiB),
         ("socket.receive.buffer.bytes", 4 * KiB),
         ("socket.send.buffer.bytes", 4 * KiB),
     ];
 
+    private readonly TrafficShares _traffic = TrafficShares.OfMemory(memoryBytes);
+
     /// <summary>The most that the garbage collector's heap may take.</summary>
     public long HeapBytes => Math.Clamp(memoryBytes - BesideHeapBytes, memoryBytes / 2, memoryBytes / 4 * 3);
 
-    /// <summary>The most that a thread unpacks of a batch beside other threads, each of which keeps some buffers of
-    /// that size.</summary>
-    public long CommonUnpackedBytes => Math.Max(64 * KiB, memoryBytes / 128 / cpusCount);
+    /// <summary>The most that a thread unpacks of a batch beside other threads. Four times as much is kept for each
+    /// CPU.</summary>
+    public long CommonUnpackedBytes => Math.Max(64 * KiB, _traffic.ScratchBytes / 4 / cpusCount);
 
     /// <summary>How many topics, partitions and other entries one request may have.</summary>
     public long RequestEntriesFor(BrokerConfig config) => RequestBytesFor(config) / RequestBytesPerEntry;
@@ -88,23 +97,44 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
         var chosen = MachineKeysFor(config);
         Share(OfNode, memoryBytes);
         Share(OfDirectories, memoryBytes / config.LogDirs.Count);
-        Share(memoryBytes < RoomyBytes ? OfConnections : [], memoryBytes);
+        Share(memoryBytes < RoomyBytes ? OfSockets : [], memoryBytes);
+
+        // Whoever allows large batches wants requests that can hold one.
+        Lower(chosen, RequestKey, Math.Max(memoryBytes / RequestDivisor, BatchBytesOf(config)) + RequestHeadBytes);
         return chosen;
 
         void Share((string Key, long Divisor)[] rows, long bytes)
         {
             foreach (var (key, divisor) in rows)
             {
-                // Whoever allows large batches wants requests that can hold one.
-                var value = Math.Max(bytes / divisor, key == RequestKey ? BatchBytesOf(config) + (64 * KiB) : 1);
-                var usual = key == QueuedKey ? QueuedBytesMax : NumberOf(BrokerConfigDefinitions.Catalog[key].Default);
-                if (usual < 0 || value < usual)
-                {
-                    chosen[key] = value.ToString(CultureInfo.InvariantCulture);
-                }
+                Lower(chosen, key, Math.Max(bytes / divisor, 1));
             }
         }
     }
+
+    /// <summary>Null unless a limit on the size of batches would not take effect, because this node has too little
+    /// memory for requests of that size. The largest integer promises nothing: it stands for no limit.</summary>
+    /// <param name="config">The node's configuration.</param>
+    /// <param name="key">A key of a topic or a broker; only the two that limit batches are judged.</param>
+    /// <param name="value">Its new value.</param>
+    internal static string? WhyBatchesDoNotFit(BrokerConfig config, string key, string? value)
+    {
+        if (key is not ("max.message.bytes" or "message.max.bytes") || !config.IsBroker || !IsChosen(config, RequestKey)
+            || !int.TryParse(value, CultureInfo.InvariantCulture, out var bytes) || bytes == int.MaxValue
+            || bytes <= config.SocketRequestBytesMax - RequestHeadBytes)
+        {
+            return null;
+        }
+
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"{key}={bytes} needs a memory limit of {Math.Ceiling((double)bytes * RequestDivisor / MiB)} MiB. The "
+            + $"memory of broker {config.NodeId} allows batches of {config.SocketRequestBytesMax - RequestHeadBytes} "
+            + $"bytes. Give the brokers more memory, or restart them with a higher {RequestKey}.");
+    }
+
+    /// <summary>Whether it is the memory that limits connections, and not a key that somebody has set.</summary>
+    internal static bool LimitsConnections(BrokerConfig config) => IsChosen(config, ConnectionsKey);
 
     /// <summary>The keys that get another default on this machine even without a limit, with that default.</summary>
     internal Dictionary<string, string> MachineKeysFor(BrokerConfig config)
@@ -119,8 +149,17 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
             (TailCacheKey, Math.Clamp(memoryBytes / TailCacheDivisor / directoriesCount, 1, wantedBytes)),
             (FetchersKey, Math.Clamp(fetchersCount, 1, FetchersCountMax)),
         ];
-        return rows.Where(row => row.Value != NumberOf(BrokerConfigDefinitions.Catalog[row.Key].Default))
+        var chosen = rows.Where(row => row.Value != NumberOf(BrokerConfigDefinitions.Catalog[row.Key].Default))
             .ToDictionary(row => row.Key, row => row.Value.ToString(CultureInfo.InvariantCulture));
+        Lower(chosen, QueuedKey, _traffic.QueuedBytes);
+        var isCostly = memoryBytes < RoomyBytes || config.Listeners.Any(one => one.SecurityProtocol.UsesTls());
+        var connectionsCount = _traffic.ConnectionsBytes / (isCostly ? CostlyConnectionBytes : PlainConnectionBytes);
+        if (connectionsCount < ConnectionsCountMax)
+        {
+            Lower(chosen, ConnectionsKey, connectionsCount);
+        }
+
+        return chosen;
     }
 
     /// <summary>Names the bounds of memory if some are set and together they exceed the heap; otherwise null.</summary>
@@ -149,8 +188,17 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
             + $"MiB: {string.Join(", ", named)}. Lower them, or give the node more memory");
     }
 
-    /// <summary>What a pool of the network keeps: enough for the requests that may be arriving at a time.</summary>
-    internal static long PooledBytesFor(long queuedBytes) => queuedBytes / 2;
+    private static void Lower(Dictionary<string, string> chosen, string key, long value)
+    {
+        var usual = key == QueuedKey ? QueuedBytesMax : NumberOf(BrokerConfigDefinitions.Catalog[key].Default);
+        if (usual < 0 || value < usual)
+        {
+            chosen[key] = value.ToString(CultureInfo.InvariantCulture);
+        }
+    }
+
+    private static bool IsChosen(BrokerConfig config, string key) =>
+        config.Values.OwnDefaults.ContainsKey(key) && !config.Values.IsSet(key);
 
     private static long BatchBytesOf(BrokerConfig config) => NumberOf(config.Values.Get("message.max.bytes").Value);
 

@@ -63,11 +63,15 @@ public sealed record NetworkOptions
     /// <summary>How plaintext connections send regions of files.</summary>
     public FileRegionSending FileRegionSending { get; init; }
 
-    /// <summary>What a connection gathers for one send. A client that does not read holds that much, so it is less
-    /// where sockets are kept small to save memory.</summary>
-    internal int SendBlockBytes => SocketSendBufferBytes is > 0 and < PinnedBlockPool.LargeBytes
-        ? PinnedBlockPool.MediumBytes
-        : PinnedBlockPool.LargeBytes;
+    /// <summary>The part of <see cref="QueuedBytesMax"/> that is for writes and for the requests of nodes, so that
+    /// answers which nobody reads cannot hold those up; 0 if all requests share the whole.</summary>
+    internal long WriteBytesMax { get; init; }
+
+    /// <summary>What a pending request counts beside its bytes, for the objects that wait with it.</summary>
+    internal int RequestOverheadBytes { get; init; }
+
+    /// <summary>The large buffers of all connections: half for receiving, and half for sending.</summary>
+    internal long BufferBytesMax { get; init; } = 1024L * 1024 * 1024;
 
     /// <summary>Throws <see cref="ArgumentOutOfRangeException"/> for values that nothing could work with.</summary>
     internal void Check()

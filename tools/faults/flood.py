@@ -1,22 +1,37 @@
 """Floods the broker that tools/faults/memory-limit.sh has started, in one way after the other.
 
-Meanwhile one client writes a small record ten times a second; each has to be acknowledged, at the next offset.
+Meanwhile a bystander writes small records, and now and then one of 1 MB. Each has to be acknowledged within five
+seconds, at the next offset. FLOODS in the environment, a regular expression, picks floods by their names.
 
-    flood.py PORT SECONDS PID
+    flood.py HOST PORT TLS_PORT CERTIFICATE SECONDS BROKER_PID FOLLOWER_PID
 """
 import asyncio
 import collections
 import gzip
+import itertools
 import os
+import re
+import resource
+import signal
+import socket
+import ssl
 import struct
 import sys
+import threading
 import time
 
-PORT, SECONDS, PID = map(int, sys.argv[1:])
+if len(sys.argv) != 8 or not all(sys.argv):
+    sys.exit(__doc__)
+HOST, CERTIFICATE = sys.argv[1], sys.argv[4]
+PORT, TLS_PORT, SECONDS, PID, FOLLOWER_PID = map(int, sys.argv[2:4] + sys.argv[5:])
 KIB, MIB = 1 << 10, 1 << 20
-CONNECTIONS = 400
-ANSWER_SECONDS_MAX = 60
+ANSWER_SECONDS_MAX, BYSTANDER_SECONDS_MAX = 60, 5
 GZIP, ZSTD = 1, 4
+CODECS = ("gzip", "snappy", "lz4", "zstd", "uncompressed")
+TLS = ssl.create_default_context(cafile=CERTIFICATE)
+
+# What its clients do, how many they are, which of them use TLS in turn, and what happens beside them.
+Flood = collections.namedtuple("Flood", "runs count tls beside", defaults=(400, (False,), None))
 
 
 def crc_of_byte(crc):
@@ -76,8 +91,24 @@ def text(name):
     return struct.pack(">h", len(name)) + name.encode()
 
 
-def request(key, version, body):
-    return struct.pack(">ihhih", len(body) + 10, key, version, 1, -1) + body
+def request(key, version, body, client_id="flood"):
+    payload = struct.pack(">hhi", key, version, 1) + text(client_id) + body
+    return struct.pack(">i", len(payload)) + payload
+
+
+def create_topic(name, replicas, partitions_count=4, **configs):
+    one = struct.pack(f">i{len(replicas)}i", len(replicas), *replicas)
+    assignments = b"".join(struct.pack(">i", at) + one for at in range(partitions_count))
+    values = b"".join(text(key.replace("_", ".")) + text(value) for key, value in configs.items())
+    topic = text(name) + struct.pack(">ihi", -1, -1, partitions_count) + assignments
+    return request(19, 2, struct.pack(">i", 1) + topic + struct.pack(">i", len(configs)) + values + b"\0\0\x75\x30\0")
+
+
+def fetch(topic):
+    """Asks for 50 MiB from the start of four partitions."""
+    parts = b"".join(struct.pack(">iqi", at, 0, 50 * MIB) for at in range(4))
+    start = struct.pack(">iiiibi", -1, 500, 1, 50 * MIB, 0, 1) + text(topic) + struct.pack(">i", 4)
+    return request(1, 4, start + parts)
 
 
 def produce(topic, batches):
@@ -97,17 +128,20 @@ async def send(writer, frame):
         await writer.drain()
 
 
-async def outcome(reader):
+def outcome(answer):
     """The error code and the offset of the first partition in the answer to a produce."""
-    answer = await reader.readexactly(int.from_bytes(await reader.readexactly(4), "big"))
     return struct.unpack_from(">hq", answer, 18 + int.from_bytes(answer[8:10], "big"))
+
+
+async def receive(reader):
+    return await reader.readexactly(int.from_bytes(await reader.readexactly(4), "big"))
 
 
 def asking(frame):
     async def run(reader, writer, counts):
         while True:
             await send(writer, frame)
-            error, _ = await outcome(reader)
+            error, _ = outcome(await receive(reader))
             counts["acknowledged" if error == 0 else f"error {error}"] += 1
     return run
 
@@ -131,27 +165,122 @@ def never_reading(frame):
     return run
 
 
-async def connect():
-    """A connection that the broker has answered on, so that it is not still in the listener's backlog."""
-    for _ in range(ANSWER_SECONDS_MAX):
-        reader, writer = await asyncio.open_connection("127.0.0.1", PORT)
+def sending_slowly(frame):
+    async def run(reader, writer, counts):
+        while True:
+            for at in range(0, len(frame), 50 * KIB):
+                await send(writer, memoryview(frame)[at:at + 50 * KIB])
+                await asyncio.sleep(0.5)
+            await receive(reader)
+            counts["answered"] += 1
+    return run
+
+
+def reading_slowly(frame):
+    async def run(reader, writer, counts):
+        await send(writer, frame * 5)
+        while part := await reader.read(16 * KIB):
+            counts["KiB read"] += len(part) // KIB
+            await asyncio.sleep(0.5)
+        raise ConnectionResetError
+    return run
+
+
+class Caller:
+    """One connection that waits for each answer, apart from the event loop that the flood keeps busy."""
+
+    def __init__(self):
+        self.socket = socket.create_connection((HOST, PORT), ANSWER_SECONDS_MAX)
+        self.answers = self.socket.makefile("rb")
+
+    def ask(self, frame):
+        self.socket.sendall(frame)
+        if not (answer := self.answers.read(int.from_bytes(self.answers.read(4), "big"))):
+            raise ConnectionResetError("the broker has closed the connection")
+        return answer
+
+    def close(self):
+        self.answers.close()
+        self.socket.close()
+
+
+class Bystander(threading.Thread):
+    """Writes until it is told to stop, and notes the longest waits and the broker's most memory."""
+
+    def __init__(self, caller, frames, offsets):
+        super().__init__(daemon=True)
+        self.caller, self.frames, self.offsets, self.stop = caller, frames, offsets, threading.Event()
+        self.longest, self.most_mib, self.failure = dict.fromkeys(frames, 0), 0, None
+
+    def run(self):
         try:
-            await send(writer, request(18, 0, b""))
-            await reader.readexactly(int.from_bytes(await reader.readexactly(4), "big"))
-            return reader, writer
-        except (ConnectionError, asyncio.IncompleteReadError):
-            # Those of the flood before count against max.connections until the broker sees that they have left.
-            await asyncio.sleep(1)
-    sys.exit("the broker takes no connection")
+            for size in itertools.cycle(("small", "small", "small", "large")):
+                asked_at, offset = time.monotonic(), next(self.offsets)
+                if (answered := outcome(self.caller.ask(self.frames[size]))) != (0, offset):
+                    self.failure = f"the record at {offset} got the error and offset {answered}"
+                self.longest[size] = max(self.longest[size], time.monotonic() - asked_at)
+                self.most_mib = max(self.most_mib, own_memory_mib())
+                if self.failure or self.stop.wait(0.1):
+                    return
+        except OSError as error:
+            self.failure = repr(error)
+
+
+async def connect(uses_tls, counts):
+    """A connection that the broker has answered on, so that it is not still in the listener's backlog; or None."""
+    writer = None
+    try:
+        reader, writer = await asyncio.open_connection(
+            HOST, TLS_PORT if uses_tls else PORT, ssl=TLS if uses_tls else None, limit=16 * KIB)
+        await send(writer, request(18, 0, b""))
+        await receive(reader)
+        return reader, writer
+    except (OSError, asyncio.IncompleteReadError):
+        counts["refused"] += 1
+        if writer:
+            writer.transport.abort()
+        return None
 
 
 async def client(run, counts, reader, writer):
     try:
         await run(reader, writer, counts)
-    except (ConnectionError, asyncio.IncompleteReadError):
+    except (OSError, asyncio.IncompleteReadError):
         counts["closed"] += 1
     finally:
         writer.transport.abort()
+
+
+async def get_in():
+    """An operator lists the groups, and a node asks what the broker can do. Both try again, as real ones do."""
+    def ask(frame):
+        caller = Caller()
+        try:
+            caller.ask(frame)
+        finally:
+            caller.close()
+
+    for frame in (request(16, 0, b"", "operator"), request(18, 0, b"", "broker-2-fetcher")):
+        for tries_left in reversed(range(10 * BYSTANDER_SECONDS_MAX)):
+            try:
+                await asyncio.to_thread(ask, frame)
+                break
+            except OSError:
+                if not tries_left:
+                    raise
+                await asyncio.sleep(0.1)
+
+
+async def slow_down_follower():
+    """The follower runs for a twentieth of the time, which keeps it among the in-sync replicas."""
+    try:
+        while True:
+            os.kill(FOLLOWER_PID, signal.SIGSTOP)
+            await asyncio.sleep(0.95)
+            os.kill(FOLLOWER_PID, signal.SIGCONT)
+            await asyncio.sleep(0.05)
+    finally:
+        os.kill(FOLLOWER_PID, signal.SIGCONT)
 
 
 def own_memory_mib():
@@ -159,45 +288,86 @@ def own_memory_mib():
         return next((int(line.split()[1]) // KIB for line in status if line.startswith("RssAnon")), 0)
 
 
-async def main():
-    large, huge, small = produce("flood", [plain(1_000_000)]), produce("flood", [plain(1_000_000)] * 8), plain(100)
-    fitting = [zeros(7 * MIB, GZIP), zeros(7 * MIB, ZSTD), zeros(768 * KIB, ZSTD)]
-    packed = [asking(produce(topic, [one])) for one in fitting for topic in ("flood", "repacked")]
-    packed += [asking(produce("flood", [zeros(96 * MIB, codec)])) for codec in (GZIP, ZSTD)]
-    floods = {
-        "requests of 1 MB": [asking(large)],
-        "requests of 8 MB": [asking(huge)],
-        "requests of 100 MB": [asking(produce("flood", [plain(1_000_000)] * 100))],
-        "compressed batches": packed,
-        "requests that never end": [never_finishing(huge), never_finishing(produce("flood", [plain(60_000)]))],
-        "answers that nobody reads": [never_reading(metadata(2000, 100))],
-        "requests with many entries": [never_reading(metadata(16_000, 240)), never_reading(metadata(2_000_000, 1))],
-    }
-    floods["all at once"] = [run for runs in floods.values() for run in runs]
+async def run_flood(flood):
+    counts, connections, tls = collections.Counter(), [], itertools.cycle(flood.tls)
+    for at in range(0, flood.count, 100):
+        connecting = [connect(next(tls), counts) for _ in range(min(100, flood.count - at))]
+        connections += filter(None, await asyncio.gather(*connecting))
+    runs = itertools.cycle(flood.runs)
+    clients = [asyncio.create_task(client(next(runs), counts, *one)) for one in connections]
+    beside = asyncio.create_task(flood.beside() if flood.beside else asyncio.sleep(0))
+    await asyncio.sleep(SECONDS)
+    if flood.beside is get_in or beside.done():
+        await beside
+    for task in (beside, *clients):
+        task.cancel()
+    await asyncio.gather(beside, *clients, return_exceptions=True)
+    return counts
 
-    reader, writer = await connect()
-    next_offset = 0
-    for name, runs in floods.items():
-        counts = collections.Counter()
-        connections = [await connect() for _ in range(CONNECTIONS)]
-        clients = [asyncio.create_task(client(runs[at % len(runs)], counts, *one)) for at, one in enumerate(connections)]
-        longest, most_mib, end = 0, 0, time.monotonic() + SECONDS
-        while (asked_at := time.monotonic()) < end:
-            await send(writer, produce("probe", [small]))
-            if (answered := await asyncio.wait_for(outcome(reader), ANSWER_SECONDS_MAX)) != (0, next_offset):
-                sys.exit(f"{name}: the record at {next_offset} got the error and offset {answered}")
-            next_offset += 1
-            longest, most_mib = max(longest, time.monotonic() - asked_at), max(most_mib, own_memory_mib())
-            await asyncio.sleep(0.1)
-        for task in clients:
-            task.cancel()
-        await asyncio.gather(*clients, return_exceptions=True)
-        print(f"{name}: {most_mib} MiB of its own, a small write waited up to {longest:.1f} s, {dict(counts)}", flush=True)
+
+def create_topics(caller):
+    topics = {"probe": ([1], {}), "flood": ([1], {}), "stored": ([1], {}), "followed": ([1, 2], {})}
+    topics |= {codec: ([1], {"compression_type": codec}) for codec in CODECS}
+    for name, (replicas, configs) in topics.items():
+        answer = caller.ask(create_topic(name, replicas, **configs))
+        if error := struct.unpack_from(">h", answer, 14 + len(name))[0]:
+            sys.exit(f"creating the topic {name} failed with the error {error}")
+
+
+def list_floods(megabyte):
+    large, huge = produce("flood", [megabyte]), produce("flood", [megabyte] * 8)
+    fitting = [zeros(7 * MIB, GZIP), zeros(7 * MIB, ZSTD), zeros(768 * KIB, ZSTD), plain(500_000)]
+    packed = [asking(produce("flood", [one])) for one in fitting[:3] + [zeros(96 * MIB, GZIP), zeros(96 * MIB, ZSTD)]]
+    floods = {
+        "requests of 1 MB": Flood([asking(large)]),
+        "requests of 8 MB": Flood([asking(huge)]),
+        "requests of 100 MB": Flood([asking(produce("flood", [megabyte] * 100))]),
+        "slow senders": Flood([sending_slowly(large), sending_slowly(huge)]),
+        # Fewer clients, because each of these batches takes many milliseconds of a CPU, and the bystander has its turn.
+        "compressed batches": Flood(packed, 40),
+        "requests that never end": Flood([never_finishing(huge), never_finishing(produce("flood", [plain(60_000)]))]),
+        "answers that nobody reads": Flood([never_reading(metadata(2000, 100))]),
+        "requests with many entries":
+            Flood([never_reading(metadata(16_000, 240)), never_reading(metadata(2_000_000, 1))], 40),
+    }
+    floods["all at once"] = Flood([run for flood in floods.values() for run in flood.runs], 100)
+    for codec in CODECS:
+        floods[f"repacking to {codec}"] = Flood([asking(produce(codec, [one])) for one in fitting], 40)
+    writing = [asking(produce("flood", [plain(100_000)]))]
+    floods["10,000 connections"] = Flood(writing, 10_000, (False,), get_in)
+    floods["10,000 connections with TLS"] = Flood(writing, 10_000, (True,), get_in)
+    floods["1,000 slow consumers"] = Flood([reading_slowly(fetch("stored"))], 1000, (False, True))
+    waiting = [asking(produce("followed", [megabyte])), never_reading(produce("followed", [plain(10)]) * 1000)]
+    floods["a slow follower"] = Flood(waiting, beside=slow_down_follower)
+    return {name: flood for name, flood in floods.items() if re.search(os.environ.get("FLOODS", ""), name)}
+
+
+def main():
+    files_max = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
+    caller, megabyte, offsets, late = Caller(), plain(1_000_000), itertools.count(), []
+    create_topics(caller)
+    for _ in range(8):
+        caller.ask(produce("stored", [megabyte] * 4))
+    frames = {"small": produce("probe", [plain(100)]), "large": produce("probe", [megabyte])}
+    for name, flood in list_floods(megabyte).items():
+        bystander = Bystander(caller, frames, offsets)
+        bystander.start()
+        counts = asyncio.run(run_flood(flood))
+        bystander.stop.set()
+        bystander.join()
+        waits = " and ".join(f"a {size} write up to {seconds:.1f} s" for size, seconds in bystander.longest.items())
+        print(f"{name}: {bystander.most_mib} MiB of its own; {waits}; {dict(counts)}", flush=True)
+        if bystander.failure:
+            sys.exit(f"{name}: {bystander.failure}")
+        if max(bystander.longest.values()) > BYSTANDER_SECONDS_MAX:
+            late.append(name)
 
         # All memory is free again when the flood is over.
-        await send(writer, huge)
-        if (await asyncio.wait_for(outcome(reader), ANSWER_SECONDS_MAX))[0] != 0:
+        if outcome(caller.ask(produce("flood", [megabyte] * 8)))[0] != 0:
             sys.exit(f"{name}: a large request failed afterwards")
+    if late:
+        sys.exit(f"a write waited more than {BYSTANDER_SECONDS_MAX} s beside: {'; '.join(late)}")
 
 
-asyncio.run(main())
+main()

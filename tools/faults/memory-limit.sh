@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # Runs a broker under a memory limit, floods it (flood.py), and prints the most memory that it had. Fails if it was
-# killed, stopped answering, or lost a record. Not part of the test run; leaves nothing behind.
+# killed, lost a record, or let a bystander wait for five seconds. Not part of the test run; leaves nothing behind.
 #
 #   ./tools/faults/memory-limit.sh [MiB, default 256] [seconds of each flood, default 15] [KEY=VALUE...]
 #
 # The limit is a cgroup below this shell's own. Where none can be made, it is the runtime's heap limit, and the peak of the
-# resident memory is held against it. FASTLOG_SERVER names an executable to use in place of a new build.
+# resident memory is held against it. FASTLOG_SERVER names an executable to use in place of a new build. FLOODS, a
+# regular expression, picks floods by their names. It needs openssl, and a hard limit of more than 10,000 open files.
 set -euo pipefail
 cd "$(dirname "$(realpath "$0")")/../.."
 
@@ -17,9 +18,9 @@ readonly bytes=$((mebibytes << 20)) server="${FASTLOG_SERVER:-artifacts/bin/Fast
 
 mkdir -p artifacts
 data=$(mktemp -d -p "$PWD/artifacts")
-broker='' group=''
+broker='' follower='' group=''
 clean_up() {
-  [ -z "$broker" ] || { kill -KILL "$broker" && wait "$broker"; } 2>/dev/null || true
+  for node in $follower $broker; do { kill -KILL "$node" && wait "$node"; } 2>/dev/null || true; done
   [ -z "$group" ] || rmdir "$group"
   rm -rf "$data"
 }
@@ -43,25 +44,45 @@ else
   echo "limit: no cgroup can be made here, so the heap gets half of $mebibytes MiB"
 fi
 
+readonly host=127.0.0.1
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1 -subj /CN=flood \
+  -addext "subjectAltName=IP:$host" -keyout "$data/key.pem" -out "$data/certificate.pem" 2>/dev/null
+cat "$data/key.pem" "$data/certificate.pem" >"$data/keystore.pem"
+# The nodes must know the controller's port before they start.
+read -r port tls_port controller_port < <(python3 -c '
+import socket, sys
+print(*[one.getsockname()[1] for one in [socket.create_server((sys.argv[1], 0)) for _ in range(3)]])' "$host")
+readonly of_both=(
+  cluster.id=bWVtb3J5LWxpbWl0LXNoAA "controller.quorum.voters=1@$host:$controller_port" controller.listener.names=CONTROLLER
+  http.listeners= log.segment.bytes=67108864 log.retention.bytes=134217728 log.retention.check.interval.ms=1000
+  log.initial.task.delay.ms=0 log.segment.delete.delay.ms=0
+)
+
+# wait_for PID FILE: returns when that node has said in that file that it is ready.
+wait_for() {
+  until grep -sq 'ready on PLAINTEXT' "$2"; do
+    kill -0 "$1" 2>/dev/null || give_up "a node did not start: $(cat "$2")"
+    sleep 0.1
+  done
+}
 (
   if [ -n "$group" ]; then echo "$BASHPID" >"$group/cgroup.procs"; else export "DOTNET_GCHeapHardLimit=$(printf %x $((bytes / 2)))"; fi
-  exec "$server" server --override listeners=PLAINTEXT://127.0.0.1:0 http.listeners= "log.dirs=$data/logs" \
-    log.segment.bytes=67108864 log.retention.bytes=134217728 log.retention.check.interval.ms=1000 \
-    log.initial.task.delay.ms=0 log.segment.delete.delay.ms=0 "${overrides[@]}"
+  exec "$server" server --override node.id=1 process.roles=broker,controller "log.dirs=$data/logs" \
+    "listeners=PLAINTEXT://$host:$port,SSL://$host:$tls_port,CONTROLLER://$host:$controller_port" \
+    "ssl.keystore.location=$data/keystore.pem" "${of_both[@]}" "${overrides[@]}"
 ) >"$data/output" 2>&1 &
 broker=$!
-until port=$(grep -soP 'ready on PLAINTEXT://127.0.0.1:\K[0-9]+' "$data/output"); do
-  kill -0 "$broker" 2>/dev/null || give_up "the broker did not start: $(cat "$data/output")"
-  sleep 0.1
-done
+# The follower has no limit. It holds a replica of one topic, for the flood that slows it down.
+"$server" server --override node.id=2 process.roles=broker "log.dirs=$data/follower" "listeners=PLAINTEXT://$host:0" \
+  "${of_both[@]}" >"$data/follower-output" 2>&1 &
+follower=$!
+wait_for "$broker" "$data/output"
+wait_for "$follower" "$data/follower-output"
 grep -o 'Found .*limit.*' "$data/output" || true
 
-export FASTLOG_BOOTSTRAP_SERVER="127.0.0.1:$port"
-"$server" topic create flood --partitions 4 >/dev/null
-"$server" topic create repacked --partitions 4 --config compression.type=lz4 >/dev/null
-"$server" topic create probe --partitions 1 >/dev/null
 failed=false
-python3 tools/faults/flood.py "$port" "$seconds" "$broker" || failed=true
+python3 tools/faults/flood.py "$host" "$port" "$tls_port" "$data/certificate.pem" "$seconds" "$broker" "$follower" ||
+  failed=true
 grep -q '^VmHWM' "/proc/$broker/status" 2>/dev/null || give_up "the broker has ended: $(tail -n 5 "$data/output")"
 
 peak=$(awk '/^VmHWM/ { print int($2 / 1024) }' "/proc/$broker/status")

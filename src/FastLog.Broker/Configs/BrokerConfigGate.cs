@@ -40,6 +40,8 @@ internal sealed class BrokerConfigGate(
             .Select(same => Judge(context, same.Single()))
             .ToList();
         var refused = verdicts.Select(verdict => verdict.Result).Where(one => one.Error != ErrorCode.None).ToList();
+        refused.AddRange(alterations.Select(alteration => JudgeBatchSize(context, alteration))
+            .OfType<ConfigAlterationResult>().ExceptBy([.. refused.Select(one => one.Resource)], one => one.Resource));
         ConfigAnswers.Remove(request, [.. refused.Select(result => result.Resource)]);
         var response = refused.Count == 0 || refused.Count < alterations.Count
             ? await askController(context, request).ConfigureAwait(false)
@@ -88,6 +90,19 @@ internal sealed class BrokerConfigGate(
         {
             return new Verdict(new ConfigAlterationResult(resource, ErrorCode.InvalidConfig, e.Message));
         }
+    }
+
+    // A value that is stored already passes, since AlterConfigs repeats all that is to stay.
+    private ConfigAlterationResult? JudgeBatchSize(RequestContext context, ConfigAlteration alteration)
+    {
+        var stored = node.Image.FindConfigs(alteration.Resource);
+        var reason = alteration.Operations
+            .Where(one => one.Kind == ConfigOperationKind.Set && stored.GetValueOrDefault(one.Name) != one.Value)
+            .Select(one => MemoryDefaults.WhyBatchesDoNotFit(node.Config, one.Name, one.Value))
+            .FirstOrDefault(why => why is not null);
+        return reason is not null && ConfigAnswers.Check(context, alteration) == ErrorCode.None
+            ? new ConfigAlterationResult(alteration.Resource, ErrorCode.InvalidConfig, reason)
+            : null;
     }
 
     // No file has a say in a throttle, and a move sets it on brokers that may be down.

@@ -84,14 +84,16 @@ internal sealed class RequestListener : IAsyncDisposable
 
     private static NetworkOptions OptionsFrom(BrokerConfig config)
     {
-        var (defaults, queuedBytes) = (new NetworkOptions(), config.QueuedRequestBytesMax);
-        return defaults with
+        var shares = new TrafficShares(config.QueuedRequestBytesMax);
+        return new NetworkOptions
         {
             SocketRequestBytesMax = config.SocketRequestBytesMax,
-            QueuedBytesMax = queuedBytes,
-            // No client fills the bound alone.
-            ConnectionQueuedBytesMax = Math.Clamp(queuedBytes / 2, 1, defaults.ConnectionQueuedBytesMax),
-            LoginBytesMax = Math.Clamp(queuedBytes / 4, 1, defaults.LoginBytesMax),
+            QueuedBytesMax = shares.QueuedBytes,
+            WriteBytesMax = shares.WriteBytes,
+            ConnectionQueuedBytesMax = shares.ConnectionQueuedBytes,
+            RequestOverheadBytes = TrafficShares.RequestOverheadBytes,
+            LoginBytesMax = shares.LoginBytes,
+            BufferBytesMax = shares.BufferBytes,
             ConnectionsIdleMsMax = config.ConnectionsIdleMsMax,
             SocketSendBufferBytes = config.SocketSendBufferBytes,
             SocketReceiveBufferBytes = config.SocketReceiveBufferBytes,

@@ -73,6 +73,7 @@ public sealed class RequestDispatcher : IRequestProcessor
         {
             // The node itself asks, so it needs no login, and has all rights and no quota.
             connection.State = new ConnectionState(Errors, KafkaPrincipal.Anonymous);
+            connection.TryIntroduce(PeerKind.Operator);
             return;
         }
 
@@ -126,6 +127,12 @@ public sealed class RequestDispatcher : IRequestProcessor
         var header = RequestHeader.Decode(ref reader);
         state.ClientId = header.ClientId;
         state.RequestsCount++;
+        if (connection.Kind == PeerKind.Unknown && !connection.TryIntroduce(PeerKinds.Of(header)))
+        {
+            response.CompleteWithoutResponse();
+            return;
+        }
+
         var handler = FindHandler(header.ApiKey);
         if (handler is null)
         {

@@ -7,7 +7,7 @@ internal static class RequestStreams
 {
     /// <summary>Batches take their places in their partitions before the handler returns; only the waits for the disk
     /// overlap.</summary>
-    public static RequestStream Produces { get; } = new();
+    public static RequestStream Produces { get; } = new() { IsOfWrites = true };
 
     /// <summary>
     /// The requests of a follower that streams. Any other fetch holds up the requests behind it, because it reads again

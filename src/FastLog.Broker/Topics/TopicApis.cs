@@ -1,6 +1,8 @@
+using FastLog.Broker.Forwarding;
 using FastLog.Broker.Listeners;
 using FastLog.Broker.Mirrors;
 using FastLog.Protocol;
+using FastLog.Protocol.Messages;
 using static FastLog.Broker.Authorization.Needs;
 using static FastLog.Security.Authorization.AclOperation;
 
@@ -37,7 +39,10 @@ internal static class TopicApis
             Parts(Topic(Create, Create)),
             active => active.PartitionQuotas.Before(
                 new CreateTopicsHandler(active.Node.Controller, active.Node.LiveConfig, active.Time),
-                strictVersionMin: 6)),
+                strictVersionMin: 6),
+            first: service => service is ClientService broker
+                ? new ForwardingHandler<CreateTopicsRequest, CreateTopicsResponse>(new TopicSizeGate(broker).AskAsync)
+                : null),
         Api.Forwarded(
             ApiKey.DeleteTopics,
             Parts(Topic(Delete, Delete)),

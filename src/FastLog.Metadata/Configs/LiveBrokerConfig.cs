@@ -64,7 +64,13 @@ public sealed class LiveBrokerConfig(BrokerConfig atStart)
     public IReadOnlyList<ConfigChange> Reload(MetadataImage image, BrokerConfig given)
     {
         ArgumentNullException.ThrowIfNull(given);
+        const string BatchKey = "message.max.bytes";
         var before = Given;
+        if (MemoryDefaults.WhyBatchesDoNotFit(before, BatchKey, given.Values.Get(BatchKey).Value) is { } reason)
+        {
+            throw new ConfigException(reason);
+        }
+
         Volatile.Write(ref _given, before.WithGiven(given));
         return ConfigChange.Between(before.Values, given.Values, inForce: In(image).Values);
     }

@@ -24,6 +24,9 @@ internal sealed class BlockStack
         return block is not null;
     }
 
+    /// <summary>Forgets the blocks that have been here since the call before, and returns their size.</summary>
+    public long DropUnused() => _piles.Sum(pile => pile.DropUnused());
+
     private sealed class Pile
     {
         private readonly Lock _gate = new();
@@ -35,6 +38,37 @@ internal sealed class BlockStack
             {
                 (block.NextFree, _top) = (_top, block);
             }
+        }
+
+        public long DropUnused()
+        {
+            PinnedBlock? block;
+            lock (_gate)
+            {
+                // The unused ones are at the bottom.
+                PinnedBlock? last = null;
+                for (block = _top; block is { IsUnused: false }; block = block.NextFree)
+                {
+                    (last, block.IsUnused) = (block, true);
+                }
+
+                if (last is null)
+                {
+                    _top = null;
+                }
+                else
+                {
+                    last.NextFree = null;
+                }
+            }
+
+            var bytes = 0L;
+            for (; block is not null; block = block.NextFree)
+            {
+                bytes += block.Capacity;
+            }
+
+            return bytes;
         }
 
         public PinnedBlock? Pop()

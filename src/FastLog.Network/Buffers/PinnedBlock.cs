@@ -35,6 +35,9 @@ public sealed class PinnedBlock : IMemoryOwner<byte>
 
     internal PinnedBlock? NextFree { get; set; }
 
+    /// <summary>Whether it has been free since its pool last looked.</summary>
+    internal bool IsUnused { get; set; }
+
     /// <summary>Adds an owner, who must call <see cref="Dispose"/> too.</summary>
     public void Retain()
     {

@@ -96,7 +96,17 @@ public sealed class PinnedBlockPool : MemoryPool<byte>
             return;
         }
 
+        block.IsUnused = false;
         _classes[block.ClassIndex].Push(block);
+    }
+
+    /// <summary>Leaves the blocks to the collector that nobody has rented since the call before.</summary>
+    internal void DropUnused()
+    {
+        foreach (var stack in _classes)
+        {
+            Interlocked.Add(ref _cachedBytes, -stack.DropUnused());
+        }
     }
 
     /// <inheritdoc/>

@@ -6,9 +6,11 @@ namespace FastLog.Network;
 // The chain of blocks: which one is received into next, and when one is given back.
 public sealed partial class TransportPipeReader
 {
+    private int FreshBlockBytes => Math.Min(_freshBlockBytes, AheadBytesMax);
+
     private Memory<byte> FreeSpace(long missingBytes)
     {
-        if (_bufferedBytes == 0 && _last?.Block?.Capacity < _freshBlockBytes)
+        if (_bufferedBytes == 0 && _last?.Block?.Capacity < FreshBlockBytes)
         {
             ReleaseFirst();
         }
@@ -30,17 +32,19 @@ public sealed partial class TransportPipeReader
     {
         if (_bufferedBytes == 0)
         {
-            return _freshBlockBytes;
+            return FreshBlockBytes;
         }
 
         var ceiling = Math.Max(PinnedBlockPool.MediumBytes, _bufferedBytes);
         var wanted = PinnedBlockPool.RoundUp((int)Math.Min(missingBytes, PinnedBlockPool.LargestPooledBytes));
-        while (wanted > ceiling)
+
+        // What is missing is what was counted, so a block beyond those for reading ahead must be nearly filled by it.
+        while (wanted > ceiling || (wanted > AheadBytesMax && missingBytes < wanted / 4 * 3))
         {
             wanted /= 4;
         }
 
-        return Math.Max(_freshBlockBytes, wanted);
+        return Math.Max(FreshBlockBytes, wanted);
     }
 
     /// <summary>The block to wait with next: a full one asks for a larger, a short receive for its own size.</summary>

@@ -38,7 +38,7 @@ public sealed partial class TransportPipeReader : IValueTaskSource<ReadResult>
             {
                 var missingBytes = Math.Max(1, _minimumSize - _bufferedBytes);
                 var space = FreeSpace(missingBytes);
-                if (_last!.Block!.Capacity > PinnedBlockPool.MediumBytes && _minimumSize > 1)
+                if (_last!.Block!.Capacity > AheadBytesMax && _minimumSize > 1)
                 {
                     // The beginning of the next frame would hold a large block for as long as that frame waits.
                     space = space[..(int)Math.Min(space.Length, missingBytes)];

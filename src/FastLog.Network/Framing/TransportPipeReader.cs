@@ -64,6 +64,15 @@ public sealed partial class TransportPipeReader : PipeReader
     /// <summary>Called before each wait for the transport, with whether any bytes are buffered.</summary>
     internal Action<bool>? BeforeWait { get; set; }
 
+    /// <summary>The largest block that receives more than a read asks for.</summary>
+    internal int AheadBytesMax { get; set; } = PinnedBlockPool.MediumBytes;
+
+    /// <summary>Whether all that was received is consumed.</summary>
+    internal bool IsEmpty => _bufferedBytes == 0;
+
+    /// <summary>Whether the last receive called for more than a small block.</summary>
+    internal bool IsBusy => _freshBlockBytes > PinnedBlockPool.SmallBytes;
+
     /// <inheritdoc/>
     public override bool TryRead(out ReadResult result)
     {

@@ -23,11 +23,17 @@ public sealed class TransportSendBuffer
     /// <summary>So many bytes of files are sent in one turn on a thread that others wait for.</summary>
     private const int FairShareBytes = 2 * 1024 * 1024;
 
+    /// <summary>A connection takes no more than this part of what is free in its <see cref="Share"/>, so that blocks
+    /// shrink by degrees when many clients read slowly.</summary>
+    private const int FreeShareDivisor = 16;
+
     private readonly TransportLayer _transport;
     private readonly PinnedBlockPool _pool;
     private DiskCall? _diskCall;
     private DiskCall.RegionCall? _read;
     private PinnedBlock? _block;
+    private int _blockBytes;
+    private int _takenBytes;
     private int _filled;
     private long _bytesSent;
     private long _turnStartBytes;
@@ -47,8 +53,11 @@ public sealed class TransportSendBuffer
     /// <summary>Awaited after a long turn: the loop may be on a thread that watches many sockets.</summary>
     internal FairnessYield Yield { get; } = new();
 
-    /// <summary>How much is gathered for one send.</summary>
-    internal int BlockBytes { get; init; } = PinnedBlockPool.MediumBytes;
+    /// <summary>What its large blocks count against; null for nothing.</summary>
+    internal BufferShare? Share { get; init; }
+
+    /// <summary>How much is gathered for one send, until <see cref="Release"/>.</summary>
+    private int BlockBytes => _blockBytes > 0 ? _blockBytes : _blockBytes = ChooseBlockBytes();
 
     /// <summary>The free rest of the gathering block, not empty after <see cref="FlushAsync"/>.</summary>
     public Memory<byte> Space => (_block ??= _pool.RentBlock(BlockBytes)).Memory[_filled..];
@@ -83,7 +92,8 @@ public sealed class TransportSendBuffer
         Invariant.Check(_filled == 0, "bytes would overtake gathered ones");
         while (!bytes.IsEmpty)
         {
-            var sent = await _transport.SendAsync(bytes).ConfigureAwait(false);
+            var part = _transport.Encrypts ? bytes[..Math.Min(bytes.Length, BlockBytes)] : bytes;
+            var sent = await _transport.SendAsync(part).ConfigureAwait(false);
             CountSent(sent);
             bytes = bytes[sent..];
         }
@@ -161,7 +171,7 @@ public sealed class TransportSendBuffer
             {
                 await _transport.SendRegionAsync(this, region).ConfigureAwait(false);
             }
-            else if (bytes.Length >= DirectBytesMin)
+            else if (bytes.Length >= Math.Min(DirectBytesMin, BlockBytes))
             {
                 await FlushAsync().ConfigureAwait(false);
                 if (part.Region is not null && ExceedsTurn(bytes.Length))
@@ -189,8 +199,34 @@ public sealed class TransportSendBuffer
     {
         _block?.Dispose();
         _block = null;
-        _filled = 0;
+        if (_takenBytes > 0)
+        {
+            Share!.Return(_takenBytes);
+        }
+
+        (_blockBytes, _takenBytes, _filled) = (0, 0, 0);
         _turnStartBytes = _bytesSent;
+    }
+
+    private int ChooseBlockBytes()
+    {
+        if (Share is null)
+        {
+            return PinnedBlockPool.MediumBytes;
+        }
+
+        for (var bytes = PinnedBlockPool.LargeBytes; bytes > PinnedBlockPool.SmallBytes; bytes /= 4)
+        {
+            // The encrypted copy is a little longer than the block, so its pooled array is twice as long.
+            var heldBytes = _transport.Encrypts ? 3 * bytes : bytes;
+            if (heldBytes <= Share.FreeBytes / FreeShareDivisor && Share.TryTake(heldBytes))
+            {
+                _takenBytes = heldBytes;
+                return bytes;
+            }
+        }
+
+        return PinnedBlockPool.SmallBytes;
     }
 
     private int Read(FileRegion region, long offset, int bytesMax) =>

@@ -1,20 +1,25 @@
 namespace FastLog.Network;
 
 /// <summary>
-/// The memory of long requests that have not been taken yet, over all connections. Each reserves the next part of
-/// itself before it is read; at the bound it waits, and the oldest request goes on first.
+/// The memory of requests that have not been taken yet, over all connections. Each reserves the next part of itself
+/// before it is read. At the bound it waits, but only behind requests of about its own size.
 /// </summary>
 /// <remarks>
-/// Unfinished requests could fill the bound and wait for each other for ever. So one at a time may leave it and arrive
-/// to its end. Lock order: the gate of a <see cref="ResponseQueue"/>, then this one's; waiters are woken outside of it.
-/// The gate is taken only while some request is at the bound.
+/// <para>Unfinished requests could fill the bound and wait for each other for ever. So two of each size may leave it
+/// and arrive to their end. One is the oldest, so that every request has its turn. The other is the newest, so that a
+/// fast sender need not wait for all the slow ones that came before it.</para>
+/// <para>Lock order: the gate of a <see cref="ResponseQueue"/>, then this one's; waiters are woken outside of it. The
+/// gate is taken only while some request is at the bound.</para>
 /// </remarks>
 /// <param name="bytesMax">The bound; less than 0 for none.</param>
-internal sealed class ArrivalBudget(long bytesMax)
+/// <param name="requestBytesMax">The size of the largest request.</param>
+internal sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
 {
+    // The requests of a line are a quarter as long as those of the line before it. One more line is for nodes.
+    private const int SizesCount = 8;
+
     private readonly Lock _gate = new();
-    private readonly PriorityQueue<Claim, long> _waiting = new();
-    private Claim? _beyond;
+    private readonly Line[] _lines = [.. Enumerable.Range(0, SizesCount + 1).Select(_ => new Line())];
     private long _reservedBytes;
     private long _arrivedBytes;
     private long _lastNumber;
@@ -29,9 +34,21 @@ internal sealed class ArrivalBudget(long bytesMax)
         {
             lock (_gate)
             {
-                return _waiting.Count > 0;
+                return Array.Exists(_lines, line => line.Waiting.Count > 0);
             }
         }
+    }
+
+    /// <summary>Begins the claim of a request. It reserves nothing yet.</summary>
+    public void Open(Claim claim, int sizeBytes, bool isOfNode)
+    {
+        var index = isOfNode ? SizesCount : 0;
+        for (var bytes = requestBytesMax / 4; sizeBytes <= bytes && index < SizesCount - 1; bytes /= 4)
+        {
+            index++;
+        }
+
+        (claim.Line, claim.Number) = (_lines[index], Interlocked.Increment(ref _lastNumber));
     }
 
     /// <summary>Lets a request have so many bytes in all. If it has to wait, its connection is woken when it has them.
@@ -40,7 +57,6 @@ internal sealed class ArrivalBudget(long bytesMax)
     {
         Interlocked.Add(ref _arrivedBytes, arrivedBytes - claim.ArrivedBytes);
         claim.ArrivedBytes = arrivedBytes;
-        claim.Number = claim.IsOpen ? claim.Number : Interlocked.Increment(ref _lastNumber);
         if (!claim.IsAtBound)
         {
             claim.WantedBytes = wantedBytes;
@@ -62,27 +78,50 @@ internal sealed class ArrivalBudget(long bytesMax)
             }
 
             claim.WantedBytes = wantedBytes;
-            var isNext = claim == _beyond || !_waiting.TryPeek(out _, out var oldest) || claim.Number < oldest;
-            if (isNext && TryGrant(claim))
+            var line = claim.Line!;
+            if (claim == line.Oldest || claim == line.Newest)
             {
-                if (claim != _beyond)
-                {
-                    LeaveBound(claim);
-                }
-
+                claim.Grant();
                 return true;
             }
 
-            claim.IsWaiting = true;
-            _waiting.Enqueue(claim, claim.Number);
-            return false;
+            var isFirst = line.Waiting.First is not { } first || claim.Number < first.Value.Number;
+            if (isFirst && TryGrantWithin(claim))
+            {
+                LeaveBound(claim);
+                return true;
+            }
+
+            if (isFirst && line.Oldest is null)
+            {
+                line.Oldest = GrantBeyond(claim);
+            }
+            else if (line.Newest is null)
+            {
+                line.Newest = GrantBeyond(claim);
+            }
+            else
+            {
+                line.Add(claim);
+            }
+
+            return !claim.IsWaiting;
+        }
+    }
+
+    /// <summary>Whether a request went ahead as the newest of its size, and a newer one now waits for it.</summary>
+    public bool DelaysNewer(Claim claim)
+    {
+        lock (_gate)
+        {
+            return claim.Line is { } line && line.Newest == claim && line.Waiting.Last?.Value.Number > claim.Number;
         }
     }
 
     /// <summary>The request was taken, or its connection has ended. Wakes those that have room now.</summary>
     public void Release(Claim claim)
     {
-        if (!claim.IsOpen)
+        if (claim.Line is not { } line)
         {
             return;
         }
@@ -93,12 +132,15 @@ internal sealed class ArrivalBudget(long bytesMax)
             {
                 if (claim.IsWaiting)
                 {
-                    _waiting.Remove(claim, out _, out _);
+                    line.Waiting.Remove(claim.Place);
                 }
-
-                if (claim == _beyond)
+                else if (claim == line.Oldest)
                 {
-                    (_beyond, claim.ReservedBytes) = (null, 0);
+                    (line.Oldest, claim.ReservedBytes) = (null, 0);
+                }
+                else if (claim == line.Newest)
+                {
+                    (line.Newest, claim.ReservedBytes) = (null, 0);
                 }
 
                 LeaveBound(claim);
@@ -107,26 +149,37 @@ internal sealed class ArrivalBudget(long bytesMax)
 
         Interlocked.Add(ref _arrivedBytes, -claim.ArrivedBytes);
         Interlocked.Add(ref _reservedBytes, -claim.ReservedBytes);
-        (claim.Number, claim.ArrivedBytes, claim.ReservedBytes, claim.IsWaiting) = (0, 0, 0, false);
+        (claim.Line, claim.ArrivedBytes, claim.ReservedBytes) = (null, 0, 0);
         while (Volatile.Read(ref _atBoundCount) > 0 && GrantNext() is { } next)
         {
             next.Wake();
         }
     }
 
+    // Nodes and short requests come first. Long ones cannot starve, since each line has places of its own.
     private Claim? GrantNext()
     {
         lock (_gate)
         {
-            if (!_waiting.TryPeek(out var next, out _) || !TryGrant(next))
+            for (var index = SizesCount; index >= 0; index--)
             {
-                return null;
+                if (GrantNext(_lines[index]) is { } next)
+                {
+                    _lines[index].Waiting.Remove(next.Place);
+                    return next;
+                }
             }
 
-            next.IsWaiting = false;
-            return _waiting.Dequeue();
+            return null;
         }
     }
+
+    private Claim? GrantNext(Line line) =>
+        line.Waiting.First?.Value is not { } first ? null
+        : line.Oldest is null ? line.Oldest = GrantBeyond(first)
+        : line.Newest is null ? line.Newest = GrantBeyond(line.Waiting.Last!.Value)
+        : TryGrantWithin(first) ? first
+        : null;
 
     private void LeaveBound(Claim claim)
     {
@@ -134,25 +187,11 @@ internal sealed class ArrivalBudget(long bytesMax)
         Interlocked.Decrement(ref _atBoundCount);
     }
 
-    private bool TryGrant(Claim claim)
+    private Claim GrantBeyond(Claim claim)
     {
-        if (claim != _beyond && TryGrantWithin(claim))
-        {
-            return true;
-        }
-
-        if (_beyond is null)
-        {
-            _beyond = claim;
-            Interlocked.Add(ref _reservedBytes, -claim.ReservedBytes);
-        }
-        else if (claim != _beyond)
-        {
-            return false;
-        }
-
+        Interlocked.Add(ref _reservedBytes, -claim.ReservedBytes);
         claim.Grant();
-        return true;
+        return claim;
     }
 
     private bool TryGrantWithin(Claim claim)
@@ -172,11 +211,47 @@ internal sealed class ArrivalBudget(long bytesMax)
         return true;
     }
 
+    /// <summary>The requests of about one size that are at the bound.</summary>
+    internal sealed class Line
+    {
+        /// <summary>The oldest comes first.</summary>
+        public LinkedList<Claim> Waiting { get; } = new();
+
+        /// <summary>It is beyond the bound, because it was the oldest.</summary>
+        public Claim? Oldest { get; set; }
+
+        /// <summary>It is beyond the bound, because it was the newest.</summary>
+        public Claim? Newest { get; set; }
+
+        public void Add(Claim claim)
+        {
+            if (Waiting.Last is not { } last || last.Value.Number < claim.Number)
+            {
+                Waiting.AddLast(claim.Place);
+                return;
+            }
+
+            // It has had some of its steps, so it is among the oldest.
+            var newer = Waiting.First!;
+            while (newer.Value.Number < claim.Number)
+            {
+                newer = newer.Next!;
+            }
+
+            Waiting.AddBefore(newer, claim.Place);
+        }
+    }
+
     /// <summary>What one connection has, for one request after the other.</summary>
     /// <param name="wake">Has the connection ask again.</param>
     internal sealed class Claim(Action wake)
     {
-        /// <summary>The age of its request, from 1 on; 0 between requests.</summary>
+        private LinkedListNode<Claim>? _place;
+
+        /// <summary>Where its request waits at the bound; null between requests.</summary>
+        public Line? Line { get; set; }
+
+        /// <summary>The age of its request: a newer one has a higher number.</summary>
         public long Number { get; set; }
 
         public long ArrivedBytes { get; set; }
@@ -189,12 +264,14 @@ internal sealed class ArrivalBudget(long bytesMax)
         /// </summary>
         public bool IsAtBound { get; set; }
 
-        public bool IsWaiting { get; set; }
-
         /// <summary>Grows as long as the connection gets on.</summary>
         public long GrantsCount { get; private set; }
 
-        public bool IsOpen => Number != 0;
+        public LinkedListNode<Claim> Place => _place ??= new(this);
+
+        public bool IsWaiting => _place?.List is not null;
+
+        public bool IsOpen => Line is not null;
 
         public void Grant() => (ReservedBytes, GrantsCount) = (WantedBytes, GrantsCount + 1);
 

@@ -18,6 +18,9 @@ namespace FastLog.Network;
 /// </remarks>
 public sealed class Connection
 {
+    /// <summary>How long a request that went ahead of older ones may take while a newer one waits.</summary>
+    private const int AheadSecondsMax = 2;
+
     private readonly ServingContext _context;
     private readonly TransportLayer _transport;
     private readonly ConnectionReadLoop _reading;
@@ -33,7 +36,9 @@ public sealed class Connection
     private ConnectionMute? _mute;
     private int _isClosed;
     private StallWatch _receiveWatch;
+    private StallWatch _aheadWatch;
     private StallWatch _sendWatch;
+    private volatile PeerKind _kind;
 
     internal Connection(ServingContext context, TransportLayer transport, long id, string listenerName)
     {
@@ -41,10 +46,11 @@ public sealed class Connection
         _transport = transport;
         Id = id;
         ListenerName = listenerName;
-        Queue = new ResponseQueue(this, context.Budget, context.Options);
+        Queue = new ResponseQueue(this, context.Budget, context.Writes, context.Options);
         var reader = new TransportPipeReader(transport, context.Pool) { BeforeWait = AcknowledgeIfDue };
-        _reading = new ConnectionReadLoop(this, context, reader);
-        var output = new TransportSendBuffer(transport, context.Pool) { BlockBytes = context.Options.SendBlockBytes };
+        _reading = new ConnectionReadLoop(
+            this, context, reader, new ReadAhead(context.ReceiveBuffers, reader, transport));
+        var output = new TransportSendBuffer(transport, context.Pool) { Share = context.SendBuffers };
         _sending = new ConnectionSendLoop(this, context, output);
         _lastActive = _started = context.Time.GetTimestamp();
     }
@@ -106,6 +112,12 @@ public sealed class Connection
 
     internal ResponseQueue Queue { get; }
 
+    /// <summary>What the peer says that it is.</summary>
+    internal PeerKind Kind => _kind;
+
+    /// <summary>The limit of connections that this one came in beyond; null if it was within.</summary>
+    internal int? ExceededLimit { get; init; }
+
     /// <summary>The request being processed, for a handler that keeps it in <see cref="SharedBlocks"/>.</summary>
     internal ReadOnlySequence<byte> Frame { get; set; }
 
@@ -129,6 +141,31 @@ public sealed class Connection
 
     /// <summary>The client has logged in, perhaps once more. Any thread may call it, before the answer.</summary>
     public void EndLogin() => _awaitsLogin = false;
+
+    /// <summary>Notes what a request says of the peer. That counts once the peer has logged in.</summary>
+    /// <returns>False if the connection was closed, because it has a place that is not for clients.</returns>
+    internal bool TryIntroduce(PeerKind kind)
+    {
+        if (kind == PeerKind.Client && ExceededLimit is not null)
+        {
+            TurnAway();
+            return false;
+        }
+
+        _kind = HasProved ? kind : PeerKind.Unknown;
+        return true;
+    }
+
+    /// <summary>Takes back a place in the <see cref="ConnectionReserve"/>.</summary>
+    internal void TurnAway()
+    {
+        _context.Counters.CountRefused();
+        _context.Reserve.NoteTurnedAway(RemoteEndPoint.Address);
+        Close(
+            $"{ExceededLimit} connections are open (max.connections, whose default follows the memory)",
+            LogLevel.Warning,
+            null);
+    }
 
     /// <summary>Gives a client that has logged in the ordinary bounds. For the read loop, between two frames.</summary>
     internal void LiftLoginBounds()
@@ -303,15 +340,18 @@ public sealed class Connection
         ArrivalBudget.Claim claim = _reading.Claim;
         bool holdsRequest = claim.ReservedBytes > 0 && !Queue.IsWaitingForOthers;
         bool holdsAnswers = Queue.IsSending && Queue.Bytes >= PinnedBlockPool.SmallBytes;
+        var isSlow = _aheadWatch.IsStalled(holdsRequest && claim.Line?.Newest == claim, claim.Number, AheadSecondsMax);
         string? what =
-            _receiveWatch.IsStalled(areArrivalsFull && holdsRequest, claim.GrantsCount) ? "finish its request"
-            : _sendWatch.IsStalled(isBudgetFull && holdsAnswers, BytesSent) ? "read its responses"
+            _receiveWatch.IsStalled(areArrivalsFull && holdsRequest, claim.GrantsCount)
+                ? $"finish its request for {StallWatch.SecondsMax}"
+            : isSlow && _context.Arrivals.DelaysNewer(claim) ? $"finish its request for {AheadSecondsMax}"
+            : _sendWatch.IsStalled(isBudgetFull && holdsAnswers, BytesSent)
+                ? $"read its responses for {StallWatch.SecondsMax}"
             : null;
         if (what is not null)
         {
             Close(
-                $"it did not {what} for {StallWatch.SecondsMax} seconds while others waited for the memory "
-                    + "(queued.max.request.bytes)",
+                $"it did not {what} seconds while others waited for the memory (queued.max.request.bytes)",
                 LogLevel.Warning,
                 null);
         }

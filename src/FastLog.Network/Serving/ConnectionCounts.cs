@@ -13,14 +13,15 @@ internal sealed class ConnectionCounts
 
     public int Open => Volatile.Read(ref _open);
 
-    /// <summary>Counts one more connection if it may be; otherwise says why not.</summary>
-    public string? TryAdd(IPAddress peer, ConnectionLimits limits, string listenerName = "")
+    /// <summary>Counts one more connection if it may be; otherwise says why not. The limit over all addresses is
+    /// raised by <paramref name="reserveCount"/>.</summary>
+    public string? TryAdd(IPAddress peer, ConnectionLimits limits, string listenerName = "", int reserveCount = 0)
     {
         var address = Plain(peer);
         lock (_lock)
         {
             var ofAddress = _byAddress.GetValueOrDefault(address);
-            if (_open >= limits.Max && listenerName != limits.NodesListener)
+            if (_open - reserveCount >= limits.Max && listenerName != limits.NodesListener)
             {
                 return $"{limits.Max} connections are open (max.connections)";
             }

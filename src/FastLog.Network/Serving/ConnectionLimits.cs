@@ -18,6 +18,10 @@ public sealed record ConnectionLimits(
     IReadOnlyDictionary<string, int>? ListenerMax = null,
     string? NodesListener = null)
 {
+    /// <summary>Whether nodes and operators get in beyond <see cref="Max"/>: see <see cref="ConnectionReserve"/>.
+    /// </summary>
+    internal bool HasReserve { get; init; }
+
     /// <summary>How many connections a listener may have.</summary>
     public int On(string listenerName) =>
         ListenerMax is not null && ListenerMax.TryGetValue(listenerName, out var max) ? max : int.MaxValue;

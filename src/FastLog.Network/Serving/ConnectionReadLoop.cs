@@ -7,11 +7,9 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Network;
 
 /// <summary>Reads the frames of one connection and hands them to the processor, one pass per receive.</summary>
-internal sealed class ConnectionReadLoop(Connection connection, ServingContext context, TransportPipeReader reader)
+internal sealed class ConnectionReadLoop(
+    Connection connection, ServingContext context, TransportPipeReader reader, ReadAhead readAhead)
 {
-    /// <summary>A frame up to this size is charged when it is whole; a longer one reserves as it arrives.</summary>
-    private const int ChargedOnArrivalBytesMin = PinnedBlockPool.MediumBytes;
-
     /// <summary>A long frame reserves at most so many bytes ahead.</summary>
     private const int ArrivalStepBytes = PinnedBlockPool.LargestPooledBytes;
 
@@ -49,6 +47,11 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
     {
         while (true)
         {
+            if (connection.LoginRequestBytesMax is null)
+            {
+                readAhead.Fit();
+            }
+
             ValueTask<ReadResult> read = reader.ReadAtLeastAsync(_needed);
             if (!read.IsCompleted)
             {
@@ -93,6 +96,7 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
     public void ReleaseBlocks()
     {
         reader.Complete();
+        readAhead.End();
         context.Arrivals.Release(_claim);
         _queue.Budget.Release(_partialBytes);
         _partialBytes = 0;
@@ -178,23 +182,33 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
     private PassEnd AwaitRest(long arrivedBytes, int sizeBytes)
     {
         _needed = FrameDecoder.SizeFieldBytes + sizeBytes;
-        if (connection.LoginRequestBytesMax is not null)
-        {
-            return sizeBytes <= PinnedBlockPool.SmallBytes ? PassEnd.NeedsBytes : ChargeStranger(sizeBytes);
-        }
-
-        if (sizeBytes <= ChargedOnArrivalBytesMin)
+        if (sizeBytes <= PinnedBlockPool.SmallBytes)
         {
             return PassEnd.NeedsBytes;
         }
 
-        if (!_claim.IsOpen && _queue.TryCharge(0) is not Admission.Admitted and var refusal)
+        if (connection.LoginRequestBytesMax is not null)
         {
-            return EndOf(refusal);
+            return ChargeStranger(sizeBytes);
+        }
+
+        if (!_claim.IsOpen)
+        {
+            if (sizeBytes <= PinnedBlockPool.MediumBytes && readAhead.TryBegin())
+            {
+                return PassEnd.NeedsBytes;
+            }
+
+            if (_queue.TryBegin(null) is not Admission.Admitted and var refusal)
+            {
+                return EndOf(refusal);
+            }
+
+            context.Arrivals.Open(_claim, sizeBytes, connection.Kind == PeerKind.Node);
         }
 
         // In steps that grow with what has arrived: announcing much reserves little.
-        long stepBytes = Math.Clamp(3 * arrivedBytes, ChargedOnArrivalBytesMin, ArrivalStepBytes);
+        long stepBytes = Math.Clamp(3 * arrivedBytes, PinnedBlockPool.SmallBytes, ArrivalStepBytes);
         _needed = (int)Math.Min(_needed, arrivedBytes + stepBytes);
         return EndOf(_queue.TryReserve(context.Arrivals, _claim, arrivedBytes, _needed));
     }
@@ -203,7 +217,7 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
     /// thousands of him.</summary>
     private PassEnd ChargeStranger(int sizeBytes)
     {
-        Admission admission = _partialBytes > 0 ? Admission.Admitted : _queue.TryCharge(sizeBytes);
+        Admission admission = _partialBytes > 0 ? Admission.Admitted : _queue.TryBegin(sizeBytes);
         _partialBytes = admission == Admission.Admitted ? sizeBytes : 0;
         return EndOf(admission);
     }

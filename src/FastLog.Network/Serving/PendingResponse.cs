@@ -34,6 +34,9 @@ public sealed class PendingResponse
     /// <summary>What the request, and its response once completed, count against the bounds.</summary>
     internal long ChargedBytes { get; set; }
 
+    /// <summary>Whether they count against the bound of writes.</summary>
+    internal bool IsWrite { get; set; }
+
     internal string? CloseReason { get; private set; }
 
     /// <summary>When what happened to the request.</summary>

@@ -14,6 +14,7 @@ internal sealed class RequestBytesBudget(long bytesMax, long bytesFree = -1, lon
 {
     private readonly Lock _gate = new();
     private readonly Queue<ResponseQueue> _waiting = new();
+    private readonly HashSet<ResponseQueue> _known = [];
     private long _bytes;
 
     /// <summary>The bytes in flight.</summary>
@@ -46,9 +47,8 @@ internal sealed class RequestBytesBudget(long bytesMax, long bytesFree = -1, lon
                 return true;
             }
 
-            if (!waiter.IsWaitingForBudget)
+            if (_known.Add(waiter))
             {
-                waiter.IsWaitingForBudget = true;
                 _waiting.Enqueue(waiter);
             }
 
@@ -110,7 +110,7 @@ internal sealed class RequestBytesBudget(long bytesMax, long bytesFree = -1, lon
                 return false;
             }
 
-            waiter.IsWaitingForBudget = false;
+            _known.Remove(waiter);
             return true;
         }
     }

@@ -26,6 +26,7 @@ internal sealed partial class ResponseQueue
         PendingResponse? completed;
         RequestBytesBudget charged;
         long bytes;
+        long writeBytes;
         bool wakeSender;
         lock (_gate)
         {
@@ -36,12 +37,13 @@ internal sealed partial class ResponseQueue
 
             _closed = true;
             charged = _budget;
-            completed = OrphanAll(out bytes);
+            completed = OrphanAll(out bytes, out writeBytes);
             wakeSender = !_sending;
             _sending = true;
         }
 
-        charged.Release(bytes);
+        charged.Release(bytes - writeBytes);
+        writes?.Release(writeBytes);
         WakeReader();
         while (completed is not null)
         {
@@ -58,15 +60,16 @@ internal sealed partial class ResponseQueue
 
     /// <summary>Empties the queue: returns the completed responses as a chain and leaves the others to whoever
     /// completes them.</summary>
-    private PendingResponse? OrphanAll(out long bytes)
+    private PendingResponse? OrphanAll(out long bytes, out long writeBytes)
     {
         PendingResponse? completed = null;
-        bytes = 0;
+        (bytes, writeBytes) = (0, 0);
         for (var response = _head; response is not null;)
         {
             var next = response.Next;
             response.Next = null;
             bytes += response.ChargedBytes;
+            writeBytes += response.IsWrite ? response.ChargedBytes : 0;
             _count--;
             if (response.State == ResponseState.Pending)
             {

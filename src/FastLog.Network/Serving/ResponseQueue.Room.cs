@@ -38,14 +38,15 @@ internal sealed partial class ResponseQueue
     private bool IsFull => _count >= options.ConnectionPendingResponsesMax || _bytes >= _bytesMax;
 
     /// <summary>Asks whether the first bytes of a long request may be taken in.</summary>
-    /// <param name="bytes">What to charge against the bound of all connections.</param>
-    public Admission TryCharge(long bytes)
+    /// <param name="bytes">What to charge against the bound of all connections; null for a request that reserves its
+    /// memory as it arrives.</param>
+    public Admission TryBegin(long? bytes)
     {
         lock (_gate)
         {
             return _closed || _draining ? Admission.Stopped
                 : WaitsWhileMuted() ? Admission.Wait
-                : ChargeIfRoom(bytes, isShort: false);
+                : ChargeIfRoom(bytes is null ? null : _budget, bytes ?? 0, isShort: false);
         }
     }
 
@@ -69,7 +70,7 @@ internal sealed partial class ResponseQueue
         lock (_gate)
         {
             _keptBytes += bytes;
-            _budget.Charge(bytes);
+            (writes ?? _budget).Charge(bytes);
         }
     }
 
@@ -83,19 +84,26 @@ internal sealed partial class ResponseQueue
             wake = _keptBytes <= KeptBytesMax / 2 && TakeReaderWait(ReaderWait.Disk);
         }
 
-        _budget.Release(bytes);
+        (writes ?? _budget).Release(bytes);
         if (wake)
         {
             _readerWake.Set();
         }
     }
 
-    // Produces that fill the bound may wait for a follower's fetch, and members must not miss their heartbeats.
-    private bool IsShort(RequestStream? stream, long bytes) => stream is { IsWaitedFor: true }
-        ? (_count == 0 || _unfinished > 0) && bytes <= PinnedBlockPool.MediumBytes
-        : _count == 0 && bytes <= (stream is null ? PinnedBlockPool.MediumBytes : PinnedBlockPool.SmallBytes);
+    private bool IsWrite(RequestStream? stream) =>
+        writes is not null && connection.LoginRequestBytesMax is null
+        && (stream is { IsOfWrites: true } || connection.Kind == PeerKind.Node);
 
-    private Admission ChargeIfRoom(long bytes, bool isShort)
+    private RequestBytesBudget BudgetOf(PendingResponse response) => response.IsWrite ? writes! : _budget;
+
+    // Produces that fill the bound may wait for a follower's fetch, and members must not miss their heartbeats.
+    private bool IsShort(RequestStream? stream, long bytes) =>
+        connection.Kind == PeerKind.Node || (stream is { IsWaitedFor: true }
+            ? (_count == 0 || _unfinished > 0) && bytes <= PinnedBlockPool.MediumBytes
+            : _count == 0 && bytes <= (stream is null ? PinnedBlockPool.MediumBytes : PinnedBlockPool.SmallBytes));
+
+    private Admission ChargeIfRoom(RequestBytesBudget? shared, long bytes, bool isShort)
     {
         if (_keptBytes >= KeptBytesMax)
         {
@@ -103,7 +111,7 @@ internal sealed partial class ResponseQueue
             return Admission.Wait;
         }
 
-        return WaitUnless(!IsFull && _budget.TryCharge(bytes, this, isShort));
+        return WaitUnless(!IsFull && (shared is null || shared.TryCharge(bytes, this, isShort)));
     }
 
     private Admission WaitUnless(bool hasRoom)

@@ -15,7 +15,8 @@ namespace FastLog.Network;
 /// together. At other times the thread that completes a response, which may be the disk's flusher, makes the sending
 /// a <see cref="FollowUp"/>.</para>
 /// </remarks>
-internal sealed partial class ResponseQueue(Connection connection, RequestBytesBudget budget, NetworkOptions options)
+internal sealed partial class ResponseQueue(
+    Connection connection, RequestBytesBudget budget, RequestBytesBudget? writes, NetworkOptions options)
     : IThreadPoolWorkItem
 {
     private readonly Lock _gate = new();
@@ -61,9 +62,6 @@ internal sealed partial class ResponseQueue(Connection connection, RequestBytesB
     /// it changed.</summary>
     public RequestBytesBudget Budget => _budget;
 
-    /// <summary>Guarded by the gate of the budget.</summary>
-    public bool IsWaitingForBudget { get; set; }
-
     /// <summary>Requests taken and not yet answered.</summary>
     public int Count => Volatile.Read(ref _count);
 
@@ -95,7 +93,8 @@ internal sealed partial class ResponseQueue(Connection connection, RequestBytesB
         }
     }
 
-    /// <summary>From now on the bytes count against other bounds, those that are pending too.</summary>
+    /// <summary>From now on the bytes count against other bounds, those that are pending too. For the beginning and the
+    /// end of a login, when no write is pending.</summary>
     /// <param name="next">The bound that the connection shares with others.</param>
     /// <param name="bytesMax">Its own.</param>
     public void MoveTo(RequestBytesBudget next, long bytesMax)
@@ -126,7 +125,8 @@ internal sealed partial class ResponseQueue(Connection connection, RequestBytesB
         PendingResponse response, RequestStream? stream, long bytes, long chargedBytes, bool isReserved)
     {
         response.Queue = this;
-        response.ChargedBytes = bytes;
+        response.ChargedBytes = bytes + options.RequestOverheadBytes;
+        response.IsWrite = IsWrite(stream);
         lock (_gate)
         {
             if (_closed || _draining)
@@ -149,9 +149,9 @@ internal sealed partial class ResponseQueue(Connection connection, RequestBytesB
             if (chargedBytes > 0)
             {
                 // Its memory is in use already, so nobody would be helped if it waited.
-                _budget.Charge(bytes - chargedBytes);
+                _budget.Charge(response.ChargedBytes - chargedBytes);
             }
-            else if (ChargeIfRoom(bytes, IsShort(stream, bytes)) == Admission.Wait)
+            else if (ChargeIfRoom(BudgetOf(response), response.ChargedBytes, IsShort(stream, bytes)) == Admission.Wait)
             {
                 return Admission.Wait;
             }
@@ -160,7 +160,7 @@ internal sealed partial class ResponseQueue(Connection connection, RequestBytesB
             _unfinished++;
             _stream = stream;
             _count++;
-            _bytes += bytes;
+            _bytes += response.ChargedBytes;
             if (_tail is null)
             {
                 _head = response;
@@ -326,7 +326,7 @@ internal sealed partial class ResponseQueue(Connection connection, RequestBytesB
         RequestBytesBudget charged;
         lock (_gate)
         {
-            charged = _budget;
+            charged = BudgetOf(response);
             _taken = response.Next;
             _releasedCount++;
             _count--;
@@ -418,7 +418,7 @@ internal sealed partial class ResponseQueue(Connection connection, RequestBytesB
         {
             response.ChargedBytes += bytes;
             _bytes += bytes;
-            _budget.Charge(bytes);
+            BudgetOf(response).Charge(bytes);
         }
     }
 

@@ -25,11 +25,21 @@ internal sealed class ServingContext(
 
     public NetworkCounters Counters { get; } = new();
 
-    /// <summary>The last request that is taken may exceed the bound by all of its size.</summary>
-    public RequestBytesBudget Budget { get; } = new(
-        options.QueuedBytesMax, headroomBytes: options.SocketRequestBytesMax + (options.QueuedBytesMax / 4));
+    /// <summary>The one of all requests that <see cref="Writes"/> does not count, and of their answers.</summary>
+    public RequestBytesBudget Budget { get; } = BudgetOf(options.QueuedBytesMax - options.WriteBytesMax, options);
 
-    public ArrivalBudget Arrivals { get; } = new(options.QueuedBytesMax < 0 ? -1 : options.QueuedBytesMax / 2);
+    /// <summary>The one of writes, and of the requests of nodes, which writes wait for; null for none.</summary>
+    public RequestBytesBudget? Writes { get; } =
+        options.WriteBytesMax > 0 ? BudgetOf(options.WriteBytesMax, options) : null;
+
+    public ArrivalBudget Arrivals { get; } =
+        new(options.QueuedBytesMax < 0 ? -1 : options.QueuedBytesMax / 2, options.SocketRequestBytesMax);
+
+    public BufferShare ReceiveBuffers { get; } = new(options.BufferBytesMax / 2);
+
+    public BufferShare SendBuffers { get; } = new(options.BufferBytesMax / 2);
+
+    public ConnectionReserve Reserve { get; } = new();
 
     /// <summary>The one of clients that have not logged in yet: they take nothing from those that have. Small requests,
     /// which most logins are, never wait for those who want much.</summary>
@@ -59,4 +69,8 @@ internal sealed class ServingContext(
         response.Reset();
         _freeResponses.Return(response);
     }
+
+    // The last request that is taken may exceed the bound by all of its size.
+    private static RequestBytesBudget BudgetOf(long bytesMax, NetworkOptions options) =>
+        new(bytesMax, headroomBytes: options.SocketRequestBytesMax + (bytesMax / 4));
 }

@@ -76,7 +76,12 @@ public sealed class SocketListener : IAsyncDisposable
     public IEnumerable<Connection> Connections => _connections.Values.Select(entry => entry.Connection);
 
     /// <summary>The bytes of requests in flight over all connections.</summary>
-    public long QueuedBytes => _context.Budget.Bytes + _context.LoginBudget.Bytes + _context.Arrivals.ArrivedBytes;
+    public long QueuedBytes =>
+        _context.Budget.Bytes + (_context.Writes?.Bytes ?? 0) + _context.LoginBudget.Bytes
+        + _context.Arrivals.ArrivedBytes;
+
+    /// <summary>What the large buffers of all connections count.</summary>
+    internal long BufferBytes => _context.ReceiveBuffers.Bytes + _context.SendBuffers.Bytes;
 
     /// <summary>What was done so far.</summary>
     public NetworkCounters Counters => _context.Counters;
@@ -261,7 +266,10 @@ public sealed class SocketListener : IAsyncDisposable
     {
         var peer = socket.RemoteEndPoint;
         var limits = FindConnectionLimits?.Invoke() ?? _context.Options.ConnectionLimits;
-        if (_counts.TryAdd(peer.Address, limits, listenerName) is { } reason)
+        var reason = _counts.TryAdd(peer.Address, limits, listenerName);
+        var isOnTrial = reason is not null && limits.HasReserve && _context.Reserve.MayTry(peer.Address)
+            && _counts.TryAdd(peer.Address, limits, listenerName, ConnectionReserve.Count) is null;
+        if (reason is not null && !isOnTrial)
         {
             _context.Counters.CountRefused();
             _context.Logger.LogWarning("Refused {Peer} on {Listener}: {Reason}", peer, listenerName, reason);
@@ -273,7 +281,10 @@ public sealed class SocketListener : IAsyncDisposable
         try
         {
             connection = new Connection(
-                _context, socket.Open(channels), Interlocked.Increment(ref _lastId), listenerName);
+                _context, socket.Open(channels), Interlocked.Increment(ref _lastId), listenerName)
+            {
+                ExceededLimit = isOnTrial ? limits.Max : null,
+            };
         }
         catch (SocketException e)
         {
@@ -290,6 +301,10 @@ public sealed class SocketListener : IAsyncDisposable
         var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _connections[connection.Id] = (connection, ServeAsync(connection, started.Task));
         started.SetResult();
+        if (isOnTrial)
+        {
+            _context.Reserve.Add(connection);
+        }
     }
 
     private async Task ServeAsync(Connection connection, Task started)
@@ -314,6 +329,7 @@ public sealed class SocketListener : IAsyncDisposable
 
     private void Sweep()
     {
+        _context.Pool.DropUnused();
         foreach ((_, (Connection connection, _)) in _connections)
         {
             connection.Sweep();
@@ -322,7 +338,9 @@ public sealed class SocketListener : IAsyncDisposable
 
     private void CloseStalled()
     {
-        (bool areArrivalsFull, bool isBudgetFull) = (_context.Arrivals.HasWaiters, _context.Budget.HasWaiters);
+        _context.Reserve.Tick();
+        var areArrivalsFull = _context.Arrivals.HasWaiters;
+        var isBudgetFull = _context.Budget.HasWaiters || _context.Writes is { HasWaiters: true };
         if (areArrivalsFull || isBudgetFull)
         {
             foreach ((_, (Connection connection, _)) in _connections)

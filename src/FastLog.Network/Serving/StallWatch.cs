@@ -12,10 +12,11 @@ internal struct StallWatch
     /// <summary>Looks once more.</summary>
     /// <param name="isInTheWay">Whether others wait for what the connection holds.</param>
     /// <param name="progress">A figure that changes when it gets on.</param>
-    public bool IsStalled(bool isInTheWay, long progress)
+    /// <param name="secondsMax">How long it may stand still.</param>
+    public bool IsStalled(bool isInTheWay, long progress, int secondsMax = SecondsMax)
     {
         _stillCount = isInTheWay && progress == _progress ? _stillCount + 1 : 0;
         _progress = progress;
-        return _stillCount >= SecondsMax;
+        return _stillCount >= secondsMax;
     }
 }

@@ -9,9 +9,12 @@ namespace FastLog.Records;
 /// </summary>
 public sealed class BatchReencoder : IDisposable
 {
-    private readonly PooledBufferWriter _plain = new();
+    // How many threads pack side by side. Each has several buffers, and more threads than CPUs would gain nothing.
+    private static int _packingCount;
+
     private readonly PooledBufferWriter _numbered = new();
-    private readonly PooledBufferWriter _packed = new();
+    private PooledBufferWriter _plain = new();
+    private PooledBufferWriter _packed = new();
 
     /// <summary>Packs one batch anew.</summary>
     /// <param name="batch">The batch; <see cref="RecordBatchValidator"/> found its records sound.</param>
@@ -32,9 +35,23 @@ public sealed class BatchReencoder : IDisposable
         out ReadOnlySequence<byte> reencoded)
     {
         reencoded = default;
-        BatchError error = Pack(batch, header, target, level, renumbers, Unpacking.CommonBytesMax, sizeMaxBytes);
+        _packed.Clear();
+        var error = BatchError.DecompressedTooLarge;
+        try
+        {
+            if (Interlocked.Increment(ref _packingCount) <= Environment.ProcessorCount)
+            {
+                error = Pack(batch, header, target, level, renumbers, Unpacking.CommonBytesMax, sizeMaxBytes);
+            }
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _packingCount);
+        }
+
         if (error == BatchError.DecompressedTooLarge && _packed.WrittenCount == 0)
         {
+            _plain.Release();
             lock (Unpacking.OneAtATime)
             {
                 error = Pack(batch, header, target, level, renumbers, Unpacking.BytesMax, sizeMaxBytes);
@@ -105,6 +122,7 @@ public sealed class BatchReencoder : IDisposable
             return BatchError.DecompressedTooLarge;
         }
 
+        ShrinkPacked();
         RecordBatchHeader changed = header with
         {
             BatchLength = _packed.WrittenCount - RecordBatchHeader.LogOverheadBytes,
@@ -113,6 +131,17 @@ public sealed class BatchReencoder : IDisposable
         changed.WriteTo(_packed.WrittenSpan);
         RecordBatchHeader.RecomputeCrc(_packed.WrittenSpan);
         return BatchError.None;
+    }
+
+    // A codec asks for room for the worst case, and the caller keeps the batch while it waits for a disk.
+    private void ShrinkPacked()
+    {
+        if (_packed.Capacity > Math.Max(ScratchArrays.SmallBytesMax, 4L * _packed.WrittenCount))
+        {
+            _plain.Write(_packed.WrittenSpan);
+            _packed.Release();
+            (_plain, _packed) = (_packed, _plain);
+        }
     }
 
     private void Renumber(int recordsCount)

@@ -27,7 +27,7 @@ public sealed class PooledBufferWriter : IBufferWriter<byte>, IDisposable
         ArgumentOutOfRangeException.ThrowIfNegative(capacityBytes);
         if (capacityBytes > 0)
         {
-            _buffer = ArrayPool<byte>.Shared.Rent(capacityBytes);
+            _buffer = Unpacking.Arrays.Rent(capacityBytes);
         }
     }
 
@@ -124,7 +124,7 @@ public sealed class PooledBufferWriter : IBufferWriter<byte>, IDisposable
 
         // Doubling keeps the bytes held within twice the bytes written, and copying linear in all.
         int size = (int)Math.Clamp(Math.Max(needed, 2L * _buffer.Length), InitialSizeMinBytes, Array.MaxLength);
-        byte[] larger = ArrayPool<byte>.Shared.Rent(size);
+        byte[] larger = Unpacking.Arrays.Rent(size);
         _buffer.AsSpan(0, _written).CopyTo(larger);
         byte[] smaller = _buffer;
         _buffer = larger;
@@ -133,10 +133,9 @@ public sealed class PooledBufferWriter : IBufferWriter<byte>, IDisposable
 
     private static void Return(byte[] buffer)
     {
-        // The pool keeps an array a thread for good: a rare large one is the collector's.
-        if (buffer.Length > 0 && buffer.Length <= Unpacking.KeptBytesMax)
+        if (buffer.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(buffer);
+            Unpacking.Arrays.Return(buffer);
         }
     }
 }

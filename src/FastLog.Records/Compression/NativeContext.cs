@@ -17,23 +17,41 @@ internal abstract class NativeContext : SafeHandle
 }
 
 /// <summary>
-/// One idle context of a kind per thread, so that packing and unpacking reuse native memory without a
-/// lock. Contexts of threads that end are freed by finalisation.
+/// Two idle contexts of a kind for each CPU, so that packing and unpacking reuse native memory without a lock, and
+/// further threads keep none.
 /// </summary>
 internal static class IdleContext<TContext>
     where TContext : NativeContext, new()
 {
-    [ThreadStatic]
-    private static TContext? _idle;
+    private static readonly TContext?[] Idle = new TContext?[2 * Environment.ProcessorCount];
 
-    /// <summary>Takes this thread's context, or a new one.</summary>
+    /// <summary>Takes an idle context, or a new one.</summary>
     public static TContext Take()
     {
-        TContext context = _idle ?? new TContext();
-        _idle = null;
-        return context;
+        var cpu = Thread.GetCurrentProcessorId();
+        for (var i = 0; i < Idle.Length; i++)
+        {
+            if (Interlocked.Exchange(ref Idle[(cpu + i) % Idle.Length], null) is { } context)
+            {
+                return context;
+            }
+        }
+
+        return new TContext();
     }
 
     /// <summary>Gives a context back that is fit for the next use; one that is not is disposed instead.</summary>
-    public static void Return(TContext context) => _idle = context;
+    public static void Return(TContext context)
+    {
+        var cpu = Thread.GetCurrentProcessorId();
+        for (var i = 0; i < Idle.Length; i++)
+        {
+            if (Interlocked.CompareExchange(ref Idle[(cpu + i) % Idle.Length], context, null) is null)
+            {
+                return;
+            }
+        }
+
+        context.Dispose();
+    }
 }

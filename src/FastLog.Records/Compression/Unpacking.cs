@@ -10,17 +10,21 @@ public static class Unpacking
     /// compress.</summary>
     public static int CommonBytesMax { get; private set; } = 4 * 1024 * 1024;
 
-    /// <summary>The largest buffer or codec's context that a thread keeps for its next batch.</summary>
+    /// <summary>The largest buffer or codec's context that is kept for the next batch.</summary>
     internal static int KeptBytesMax => 4 * CommonBytesMax;
+
+    /// <summary>Where the arrays for unpacked and repacked batches come from.</summary>
+    internal static ScratchArrays Arrays { get; private set; } = ScratchArrays.Shared(KeptBytesMax);
 
     /// <summary>Whatever unpacks to more than is common is unpacked again under this lock: small batches that unpack to
     /// very much cannot add up their memory.</summary>
     internal static Lock OneAtATime { get; } = new();
 
-    /// <summary>Lowers the bounds, for a process with little memory. To be called before the first batch.</summary>
+    /// <summary>Lowers the bounds, and bounds what is kept for reuse. To be called before the first batch.</summary>
     public static void Limit(long bytesMax, long commonBytesMax)
     {
         BytesMax = (int)Math.Min(BytesMax, bytesMax);
         CommonBytesMax = (int)Math.Min(CommonBytesMax, commonBytesMax);
+        Arrays = ScratchArrays.Bounded(CommonBytesMax, Environment.ProcessorCount);
     }
 }

@@ -116,6 +116,8 @@ public static class RecordBatchValidator
         BatchError error = Unpack(records, codec, scratch.Writer, sizeMaxBytes);
         if (error == BatchError.DecompressedTooLarge && sizeMaxBytes < options.DecompressedSizeMaxBytes)
         {
+            // Many threads may wait for their turn.
+            scratch.Writer.Release();
             return CheckLarge(records, header, codec, options, limits, ref summary);
         }
 

@@ -16,6 +16,7 @@ internal sealed class EncryptedStream : NetworkStream
     private const byte HandshakeRecord = 22;
 
     private const int ReadAheadBytes = 128 * 1024;
+    private const int RecordBytes = 16 * 1024;
 
     // The receiving task writes too, when the peer renegotiates.
     private readonly Lock _writing = new();
@@ -32,6 +33,12 @@ internal sealed class EncryptedStream : NetworkStream
 
     /// <summary>Whether the handshake has ended well. From then on only a flush sends what is written.</summary>
     public bool IsEstablished { get; set; }
+
+    /// <summary>Whether it may receive many records at once. Otherwise it receives about one.</summary>
+    public bool ReadsAhead { get; set; } = true;
+
+    /// <summary>Whether it holds a buffer of received bytes.</summary>
+    public bool HasUnread => _unread.Count > 0;
 
     /// <summary>About how much is written before the next flush, so that the buffer need not grow.</summary>
     public int ExpectedBytes { get; set; }
@@ -113,7 +120,7 @@ internal sealed class EncryptedStream : NetworkStream
     /// <summary>False if neither bytes nor the end of the stream have arrived.</summary>
     private bool TryReceive()
     {
-        var array = ArrayPool<byte>.Shared.Rent(ReadAheadBytes);
+        var array = ArrayPool<byte>.Shared.Rent(ReadsAhead ? ReadAheadBytes : RecordBytes);
         var received = Socket.Receive(array.AsSpan(), SocketFlags.None, out var error);
         _expectsMore = received == array.Length;
         if (error == SocketError.Success)

@@ -1,0 +1,41 @@
+namespace FastLog.Configs;
+
+/// <summary>
+/// How a node shares out the memory that the traffic of clients can make it hold. All shares are multiples of one
+/// figure, which follows the node's memory unless <c>queued.max.request.bytes</c> sets it. MEMORY.md in FastLog.Network
+/// says what counts against each.
+/// </summary>
+/// <param name="QueuedBytes">Requests that were taken, and their answers. Arriving requests have half as much again.
+/// </param>
+internal readonly record struct TrafficShares(long QueuedBytes)
+{
+    /// <summary>What a pending request holds beside its bytes: its response, and the objects that wait with it.
+    /// </summary>
+    public const int RequestOverheadBytes = 2048;
+
+    private const long MiB = 1024 * 1024;
+
+    /// <summary>The part of the queued bytes for writes and for the requests of nodes.</summary>
+    public long WriteBytes => QueuedBytes / 4 * 3;
+
+    /// <summary>The part of them that one connection may have, so that no client fills the bound alone.</summary>
+    public long ConnectionQueuedBytes => Math.Clamp(QueuedBytes / 2, 1, 128 * MiB);
+
+    /// <summary>The requests of clients that have not logged in.</summary>
+    public long LoginBytes => Math.Clamp(QueuedBytes / 4, 1, 64 * MiB);
+
+    /// <summary>The large buffers in which connections receive and send.</summary>
+    public long BufferBytes => QueuedBytes;
+
+    /// <summary>The free blocks that a pool of the network keeps.</summary>
+    public long PooledBytes => QueuedBytes / 2;
+
+    /// <summary>The free arrays that are kept for unpacking and repacking batches.</summary>
+    public long ScratchBytes => QueuedBytes / 2;
+
+    /// <summary>The connections themselves.</summary>
+    public long ConnectionsBytes => 2 * QueuedBytes;
+
+    /// <summary>The shares of a node with so much memory.</summary>
+    public static TrafficShares OfMemory(long memoryBytes) => new(Math.Max(memoryBytes / 16, 1));
+}
