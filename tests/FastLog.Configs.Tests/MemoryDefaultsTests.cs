@@ -43,7 +43,7 @@ public sealed class MemoryDefaultsTests
         var none = new Dictionary<string, string>();
         var config = Fit(256, "log.dirs=/a,/b").WithGiven(Parse("")).WithDynamic(none, none);
 
-        Assert.Equal((16 * MiB, 8 * MiB), (config.QueuedRequestBytesMax, (long)config.SocketRequestBytesMax));
+        Assert.Equal((16 * MiB, 8_454_144), (config.QueuedRequestBytesMax, config.SocketRequestBytesMax));
         Assert.Equal((16 * MiB, 2 * MiB), (config.Cleaner.DedupeBufferBytes, (long)config.IndexCacheBytes));
         Assert.Equal((512, 65_536), (config.ConnectionsMax, config.SocketReceiveBufferBytes));
         Assert.Equal(
@@ -97,11 +97,44 @@ public sealed class MemoryDefaultsTests
         Assert.Equal(entries, defaults.RequestEntriesFor(Parse(text)));
     }
 
-    [Fact]
-    public void More_memory_leaves_connections_alone_and_much_changes_nothing()
+    [Theory]
+    [InlineData(1024, "", 5461)]
+    [InlineData(1024, "listeners=SSL://:9093\nssl.keystore.location=/a.pem", 2048)]
+    [InlineData(4096, "", 21_845)]
+    public void Connections_follow_the_memory(long memoryMiB, string text, int count)
     {
-        Assert.Equal(int.MaxValue, Fit(1024, "").ConnectionsMax);
-        Assert.Empty(new MemoryDefaults(16_384 * MiB, 2).KeysFor(Parse("")));
+        var config = Fit(memoryMiB, text);
+
+        Assert.Equal(count, config.ConnectionsMax);
+        Assert.True(MemoryDefaults.LimitsConnections(config));
+        Assert.False(MemoryDefaults.LimitsConnections(Fit(memoryMiB, text + "\nmax.connections=9000")));
+    }
+
+    [Fact]
+    public void A_small_machine_without_a_limit_bounds_requests_and_connections_too()
+    {
+        var config = Parse("").WithDefaults(new MemoryDefaults(2048 * MiB, 2).MachineKeysFor(Parse("")));
+
+        Assert.Equal((128 * MiB, 10_922), (config.QueuedRequestBytesMax, config.ConnectionsMax));
+    }
+
+    [Fact]
+    public void Much_memory_changes_nothing() => Assert.Empty(new MemoryDefaults(16_384 * MiB, 2).KeysFor(Parse("")));
+
+    [Theory]
+    [InlineData(256, "", "8388608", null)]
+    [InlineData(256, "", "20971520", "needs a memory limit of 640 MiB")]
+    [InlineData(640, "", "20971520", null)]
+    [InlineData(256, "", "2147483647", null)]
+    [InlineData(256, "socket.request.max.bytes=30000000", "20971520", null)]
+    [InlineData(256, "message.max.bytes=20971520", "20971520", null)]
+    public void A_limit_on_batches_fits_into_a_request_or_names_its_memory(
+        long memoryMiB, string text, string value, string? expected)
+    {
+        var reason = MemoryDefaults.WhyBatchesDoNotFit(Fit(memoryMiB, text), "max.message.bytes", value);
+
+        Assert.Equal(expected is null, reason is null);
+        Assert.Contains(expected ?? "", reason ?? "", StringComparison.Ordinal);
     }
 
     [Theory]

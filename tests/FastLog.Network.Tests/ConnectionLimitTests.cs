@@ -70,6 +70,39 @@ public sealed class ConnectionLimitTests
     }
 
     [Fact]
+    public async Task Silent_connections_beyond_the_limit_make_room_for_a_node_and_stay_few()
+    {
+        var limits = new ConnectionLimits(Max: 1) { HasReserve = true };
+        await using var host = new TestHost(new NetworkOptions { ConnectionLimits = limits }, new ManualClock());
+        var (client, _) = await host.ConnectServedAsync();
+        var (node, nodeConnection) = await host.ConnectServedAsync();
+        Assert.True(nodeConnection.TryIntroduce(PeerKind.Node));
+        List<TestPeer> silent = [];
+        for (var i = 0; i < 10 + (ConnectionReserve.Count / 2); i++)
+        {
+            silent.Add((await host.ConnectServedAsync()).Peer);
+        }
+
+        await silent[9].AssertClosedAsync();
+        await Until.True(() => host.Listener.ConnectionsOpen == 2 + (ConnectionReserve.Count / 2), "ten are gone");
+        await node.SendAsync(TestPeer.NumberedFrame(1));
+        Assert.Equal(1, TestPeer.NumberOf(await node.ReadFrameAsync()));
+        Array.ForEach([client, node, .. silent], one => one.Dispose());
+    }
+
+    [Fact]
+    public void An_address_that_has_sent_clients_gets_few_trials_and_others_get_theirs()
+    {
+        var reserve = new ConnectionReserve();
+        reserve.NoteTurnedAway(First);
+
+        Assert.Equal(100, Enumerable.Range(0, 1000).Count(_ => reserve.MayTry(First)));
+        Assert.True(reserve.MayTry(Second));
+        reserve.Tick();
+        Assert.True(reserve.MayTry(First));
+    }
+
+    [Fact]
     public void An_address_counts_as_the_same_through_a_socket_for_both_families()
     {
         var counts = new ConnectionCounts();

@@ -25,8 +25,9 @@ public sealed class MemoryBoundTests
         }));
         await Until.True(() => host.Pool.OutstandingBytes >= FrameBytes, "one request is read but for its end");
 
-        // One request, the bound with the slack of its blocks, and the first block of each connection.
-        Assert.InRange(await Until.Settled(() => host.Pool.OutstandingBytes), 0, FrameBytes + 4_000_000);
+        // The oldest and the newest request, the bound, and two blocks for reading ahead on each connection.
+        var bytesMax = (2 * FrameBytes) + 1_000_000 + (peers.Length * 2 * PinnedBlockPool.MediumBytes);
+        Assert.InRange(await Until.Settled(() => host.Pool.OutstandingBytes), 0, bytesMax);
         using var other = host.Connect();
         await other.SendFrameAsync([1, 2, 3]);
         Assert.Equal([1], await other.ReadFrameAsync());
@@ -41,24 +42,203 @@ public sealed class MemoryBoundTests
         await using var host = new TestHost(Options with { QueuedBytesMax = 1_000 }, time);
         host.Processor.OnRequest = AnswerShortly;
         var frame = TestPeer.NumberedFrame(1, FrameBytes);
-        var (slow, slowConnection) = await host.ConnectServedAsync();
-        await slow.SendAsync(frame.AsMemory(..^1));
-        await Until.True(() => slowConnection.BytesReceived == frame.Length - 1, "all but its end has arrived");
+        var (oldest, oldestConnection) = await SendAllButTheEndAsync(host, frame);
+        var (newest, newestConnection) = await SendAllButTheEndAsync(host, frame);
         time.Advance(60_000);
-        Assert.False(slowConnection.IsClosed);
+        Assert.False(oldestConnection.IsClosed || newestConnection.IsClosed);
 
         var (peer, connection) = await host.ConnectServedAsync();
         var sending = peer.SendAsync(frame);
-        await Until.True(() => connection.Queue.IsWaitingForOthers, "the second request waits");
-        time.Advance(4_000);
-        Assert.False(slowConnection.IsClosed);
+        await Until.True(() => connection.Queue.IsWaitingForOthers, "the third request waits");
         time.Advance(2_000);
+        Assert.False(newestConnection.IsClosed);
+        time.Advance(1_000);
 
         await sending;
         Assert.Equal([1], await peer.ReadFrameAsync());
+        Assert.True(newestConnection.IsClosed);
+        Assert.False(oldestConnection.IsClosed);
         Assert.Contains("did not finish its request", Assert.Single(host.Log.Lines), StringComparison.Ordinal);
-        slow.Dispose();
-        peer.Dispose();
+        Array.ForEach([oldest, newest, peer], one => one.Dispose());
+    }
+
+    [Fact]
+    public async Task The_oldest_request_may_stand_still_for_five_seconds_while_others_wait()
+    {
+        var time = new ManualClock();
+        await using var host = new TestHost(Options with { QueuedBytesMax = 1_000 }, time);
+        host.Processor.OnRequest = host.Processor.HoldShort;
+        var frame = TestPeer.NumberedFrame(1, FrameBytes);
+        var (oldest, connection) = await SendAllButTheEndAsync(host, frame);
+        var others = await BeginManyAsync(host, frame, count: 5);
+
+        time.Advance(4_000);
+        Assert.False(connection.IsClosed);
+        time.Advance(2_000);
+
+        Assert.True(connection.IsClosed);
+        Array.ForEach([oldest, .. others], one => one.Dispose());
+    }
+
+    [Fact]
+    public async Task Slow_senders_of_long_requests_do_not_delay_a_shorter_one()
+    {
+        await using var host = new TestHost(Options with { QueuedBytesMax = 1_000 }, new ManualClock());
+        host.Processor.OnRequest = AnswerShortly;
+        var slow = await BeginManyAsync(host, TestPeer.NumberedFrame(1, FrameBytes), count: 20);
+
+        using var peer = host.Connect();
+        await peer.SendAsync(TestPeer.NumberedFrame(2, 200_000));
+
+        Assert.Equal([1], await peer.ReadFrameAsync());
+        Assert.Empty(host.Log.Lines);
+        Array.ForEach(slow, one => one.Dispose());
+    }
+
+    [Fact]
+    public async Task A_newcomer_waits_for_one_slow_sender_of_its_size_and_not_for_all()
+    {
+        var time = new ManualClock();
+        await using var host = new TestHost(Options with { QueuedBytesMax = 1_000 }, time);
+        host.Processor.OnRequest = AnswerShortly;
+        var frame = TestPeer.NumberedFrame(1, FrameBytes);
+        var slow = await BeginManyAsync(host, frame, count: 20);
+        var (peer, connection) = await host.ConnectServedAsync();
+        var sending = peer.SendAsync(frame);
+        await Until.True(() => connection.Queue.IsWaitingForOthers, "the newcomer waits");
+
+        time.Advance(3_000);
+
+        await sending;
+        Assert.Equal([1], await peer.ReadFrameAsync());
+        Assert.Single(host.Log.Lines);
+        Array.ForEach([peer, .. slow], one => one.Dispose());
+    }
+
+    [Theory]
+    [InlineData(30_000)]
+    [InlineData(1_000_000)]
+    public async Task Waiting_connections_hold_a_small_block_each_beside_the_shares(int frameBytes)
+    {
+        const int Count = 200;
+        var options = new NetworkOptions { QueuedBytesMax = 400_000, BufferBytesMax = 600_000 };
+        await using var host = new TestHost(options, new ManualClock());
+        host.Processor.OnRequest = AnswerShortly;
+        var frame = TestPeer.NumberedFrame(1, frameBytes);
+        TestPeer[] peers = [.. Enumerable.Range(0, Count).Select(_ => host.Connect())];
+        await Task.WhenAll(peers.Select(peer => peer.SendAsync(frame.AsMemory(0, 29_000))));
+        await Until.True(
+            () => host.Listener.Connections.Count(one => one.BytesReceived > 0) == Count, "all have begun");
+
+        var sharesBytes = (options.QueuedBytesMax / 2) + (options.BufferBytesMax / 2) + (2 * frameBytes);
+        Assert.InRange(
+            await Until.Settled(() => host.Pool.OutstandingBytes),
+            0,
+            sharesBytes + (Count * PinnedBlockPool.SmallBytes));
+        await Task.WhenAll(peers.Select(async peer =>
+        {
+            await peer.SendAsync(frame.AsMemory(29_000));
+            Assert.Equal([1], await peer.ReadFrameAsync());
+            peer.Dispose();
+        }));
+    }
+
+    [Fact]
+    public async Task Slow_readers_hold_a_small_block_each_beside_the_share_and_get_all_their_bytes()
+    {
+        const int Count = 60;
+        using var file = new TestFile(500_000);
+        var options = new NetworkOptions { BufferBytesMax = 1_000_000, SocketSendBufferBytes = 20_000 };
+        await using var host = new TestHost(options, new ManualClock());
+        host.Processor.OnRequest = (_, in _, response) =>
+        {
+            response.Output.WriteExternal(file.Region(0, file.Bytes.Length));
+            response.Complete();
+        };
+        TestPeer[] peers = [.. Enumerable.Range(0, Count).Select(_ => host.Connect(receiveBufferBytes: 20_000))];
+        await Task.WhenAll(peers.Select(peer => peer.SendAsync(TestPeer.NumberedFrame(1))));
+        await Until.True(() => host.Listener.Connections.Count(one => one.BytesSent > 0) == Count, "all are sent to");
+
+        Assert.InRange(
+            await Until.Settled(() => host.Pool.OutstandingBytes),
+            0,
+            (options.BufferBytesMax / 2) + (Count * 2 * PinnedBlockPool.SmallBytes));
+        await Task.WhenAll(peers.Select(async peer =>
+        {
+            Assert.True((await peer.ReadFrameAsync()).AsSpan().SequenceEqual(file.Bytes));
+            peer.Dispose();
+        }));
+    }
+
+    [Fact]
+    public async Task Tiny_requests_that_wait_for_a_slow_follower_count_with_their_objects()
+    {
+        await using var host = new TestHost(new() { QueuedBytesMax = 20_080, RequestOverheadBytes = 2_000 });
+        host.Processor.OnRequest = host.Processor.HoldShort;
+        using var peer = host.Connect();
+
+        await peer.SendAsync(Enumerable.Range(0, 100).SelectMany(at => TestPeer.NumberedFrame(at)).ToArray());
+
+        await Until.True(() => host.Processor.Held.Count >= 10, "the bound is reached");
+        Assert.Equal(10, await Until.Settled(() => host.Processor.Held.Count));
+    }
+
+    [Fact]
+    public async Task Answers_that_nobody_reads_do_not_delay_a_write()
+    {
+        var options = Options with { WriteBytesMax = 1_000_000, SocketSendBufferBytes = 10_000 };
+        await using var host = new TestHost(options, new ManualClock());
+        var (deaf, deafConnection) = await host.ConnectServedAsync(receiveBufferBytes: 10_000);
+        await deaf.SendAsync(TestPeer.NumberedFrame(1, FrameBytes));
+        await Until.True(() => deafConnection.Queue.IsSending, "its answer is on the way");
+        var writes = new RequestStream { IsOfWrites = true };
+        host.Processor.FindStream = (in _) => writes;
+        host.Processor.OnRequest = AnswerShortly;
+
+        using var peer = host.Connect();
+        await peer.SendAsync(TestPeer.NumberedFrame(2, 500_000));
+
+        Assert.Equal([1], await peer.ReadFrameAsync());
+        deaf.Dispose();
+    }
+
+    [Fact]
+    public async Task A_long_request_of_a_node_is_taken_while_clients_fill_all_bounds()
+    {
+        await using var host = new TestHost(Options with { QueuedBytesMax = 1_000 }, new ManualClock());
+        host.Processor.OnRequest = host.Processor.HoldShort;
+        var frame = TestPeer.NumberedFrame(1, 500_000);
+        using var producer = host.Connect();
+        await producer.SendAsync(frame);
+        await Until.True(() => host.Processor.Held.Count == 1, "the bound is reached");
+        var waiting = await BeginManyAsync(host, frame, count: 5);
+        host.Processor.OnRequest = AnswerShortly;
+        var (follower, connection) = await host.ConnectServedAsync();
+        Assert.True(connection.TryIntroduce(PeerKind.Node));
+
+        await follower.SendAsync(frame);
+
+        Assert.Equal([1], await follower.ReadFrameAsync());
+        Array.ForEach([follower, .. waiting], one => one.Dispose());
+    }
+
+    [Fact]
+    public async Task The_pool_lets_go_of_its_blocks_when_the_clients_have_left()
+    {
+        var time = new ManualClock();
+        await using var host = new TestHost(Options, time);
+        using (var peer = host.Connect())
+        {
+            await peer.SendAsync(TestPeer.NumberedFrame(1, 500_000));
+            await peer.ReadFrameAsync();
+        }
+
+        await Until.True(() => host.Listener.ConnectionsOpen == 0, "the client has left");
+        time.Advance(10_000);
+        Assert.InRange(host.Pool.CachedBytes, 500_000, long.MaxValue);
+        time.Advance(10_000);
+
+        Assert.Equal(0, host.Pool.CachedBytes);
     }
 
     [Fact]
@@ -113,15 +293,12 @@ public sealed class MemoryBoundTests
         await patient.SendAsync(TestPeer.NumberedFrame(1, 100));
         await patient.SendAsync(TestPeer.NumberedFrame(2, FrameBytes));
         await Until.True(() => patientConnection.Queue.IsReaderWaiting, "the long request waits for the held one");
-        var (peer, connection) = await host.ConnectServedAsync();
-        await peer.SendAsync(TestPeer.NumberedFrame(3, FrameBytes).AsMemory(..1_000));
-        await Until.True(() => connection.Queue.IsWaitingForOthers, "another waits for the memory");
+        var others = await BeginManyAsync(host, TestPeer.NumberedFrame(3, FrameBytes), count: 10);
 
         time.Advance(10_000);
 
         Assert.False(patientConnection.IsClosed);
-        patient.Dispose();
-        peer.Dispose();
+        Array.ForEach([patient, .. others], one => one.Dispose());
     }
 
     [Fact]
@@ -138,6 +315,30 @@ public sealed class MemoryBoundTests
         budget.Release(1);
         Assert.False(budget.HasWaiters);
         peer.Dispose();
+    }
+
+    private static async Task<(TestPeer, Connection)> SendAllButTheEndAsync(TestHost host, byte[] frame)
+    {
+        var (peer, connection) = await host.ConnectServedAsync();
+        await peer.SendAsync(frame.AsMemory(..^1));
+        await Until.True(() => connection.BytesReceived == frame.Length - 1, "all but its end has arrived");
+        return (peer, connection);
+    }
+
+    /// <summary>One client after the other sends the first bytes of a request, until some of them wait.</summary>
+    private static async Task<TestPeer[]> BeginManyAsync(TestHost host, byte[] frame, int count)
+    {
+        var peers = new TestPeer[count];
+        for (var i = 0; i < count; i++)
+        {
+            var arrivedBytes = host.Listener.QueuedBytes;
+            (peers[i], var connection) = await host.ConnectServedAsync();
+            await peers[i].SendAsync(frame.AsMemory(..1_000));
+            await Until.True(() => host.Listener.QueuedBytes == arrivedBytes + 1_000, "its first bytes are counted");
+            await Until.True(() => i < 2 || connection.Queue.IsWaitingForOthers, "it waits for the memory");
+        }
+
+        return peers;
     }
 
     private static void AnswerShortly(

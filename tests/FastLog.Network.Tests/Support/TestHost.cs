@@ -42,6 +42,7 @@ internal sealed class TestHost : IAsyncDisposable
         await Listener.DisposeAsync();
         Assert.Equal(0, Listener.ConnectionsOpen);
         Assert.Equal(0, Listener.QueuedBytes);
+        Assert.Equal(0, Listener.BufferBytes);
         Assert.Equal(0, Pool.Outstanding);
         Assert.Equal(0, Pool.OutstandingBytes);
         Assert.Equal(Processor.Connected, Processor.Disconnected);

@@ -1,0 +1,58 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+
+namespace FastLog.Records.Tests;
+
+/// <summary>What stays in memory after batches were unpacked and packed anew.</summary>
+public sealed class RepackingMemoryTests
+{
+    private const int MiB = 1024 * 1024;
+
+    [Fact]
+    public void Many_threads_keep_no_more_arrays_than_few()
+    {
+        var arrays = ScratchArrays.Bounded(MiB, cpusCount: 2);
+        var lent = Enumerable.Range(0, 16).Select(_ => arrays.Rent(MiB)).ToList();
+        foreach (var array in lent)
+        {
+            var thread = new Thread(() => arrays.Return(array));
+            thread.Start();
+            thread.Join();
+        }
+
+        Assert.Equal(4, Enumerable.Range(0, 16).Select(_ => arrays.Rent(MiB)).Count(lent.Contains));
+    }
+
+    [Fact]
+    public void A_rare_large_array_is_made_to_measure_and_not_kept()
+    {
+        var arrays = ScratchArrays.Bounded(MiB, cpusCount: 2);
+        var array = arrays.Rent(MiB + 1);
+        arrays.Return(array);
+
+        Assert.Equal(MiB + 1, array.Length);
+        Assert.NotSame(array, arrays.Rent(MiB + 1));
+    }
+
+    [Theory]
+    [InlineData(CompressionType.Gzip)]
+    [InlineData(CompressionType.Snappy)]
+    [InlineData(CompressionType.Lz4)]
+    [InlineData(CompressionType.Zstd)]
+    public void A_repacked_batch_holds_about_its_own_size_while_it_waits_for_a_disk(CompressionType target)
+    {
+        var records = new byte[7 * MiB];
+        var batch = TestBatch.Around(records, count: 1);
+        using var reencoder = new BatchReencoder();
+
+        var error = reencoder.Reencode(
+            new(batch), TestBatch.Header(batch), target, level: null, renumbers: false, MiB, out var repacked);
+
+        Assert.Equal(BatchError.None, error);
+        Assert.True(SequenceMarshal.TryGetArray(repacked, out var held));
+        Assert.InRange(held.Array!.Length, held.Count, Math.Max(ScratchArrays.SmallBytesMax, 4 * held.Count));
+        var unpacked = new ArrayBufferWriter<byte>();
+        CompressionCodecs.For(target).Decompress(repacked.Slice(RecordBatchHeader.SizeInBytes), unpacked, 8 * MiB);
+        Assert.True(unpacked.WrittenSpan.SequenceEqual(records));
+    }
+}
