@@ -54,6 +54,7 @@ import socket, sys
 print(*[one.getsockname()[1] for one in [socket.create_server((sys.argv[1], 0)) for _ in range(3)]])' "$host")
 readonly of_both=(
   cluster.id=bWVtb3J5LWxpbWl0LXNoAA "controller.quorum.voters=1@$host:$controller_port" controller.listener.names=CONTROLLER
+  listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT
   http.listeners= log.segment.bytes=67108864 log.retention.bytes=134217728 log.retention.check.interval.ms=1000
   log.initial.task.delay.ms=0 log.segment.delete.delay.ms=0
 )

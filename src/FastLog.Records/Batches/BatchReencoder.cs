@@ -9,6 +9,10 @@ namespace FastLog.Records;
 /// </summary>
 public sealed class BatchReencoder : IDisposable
 {
+    // The buffers for batches that are packed one at a time. One large batch after another reuses them, and the
+    // collector takes them when no more come. New ones for each batch would fill a small heap faster than it is swept.
+    private static readonly WeakReference<BatchReencoder> OfLarge = new(new());
+
     // How many threads pack side by side. Each has several buffers, and more threads than CPUs would gain nothing.
     private static int _packingCount;
 
@@ -41,7 +45,10 @@ public sealed class BatchReencoder : IDisposable
         {
             if (Interlocked.Increment(ref _packingCount) <= Environment.ProcessorCount)
             {
-                error = Pack(batch, header, target, level, renumbers, Unpacking.CommonBytesMax, sizeMaxBytes);
+                error = Pack(batch, header, target, level, renumbers, Unpacking.SideBySideBytesMax, sizeMaxBytes);
+                _plain.Release();
+                _numbered.Release();
+                ShrinkPacked();
             }
         }
         finally
@@ -51,10 +58,18 @@ public sealed class BatchReencoder : IDisposable
 
         if (error == BatchError.DecompressedTooLarge && _packed.WrittenCount == 0)
         {
-            _plain.Release();
             lock (Unpacking.OneAtATime)
             {
-                error = Pack(batch, header, target, level, renumbers, Unpacking.BytesMax, sizeMaxBytes);
+                if (!OfLarge.TryGetTarget(out var large))
+                {
+                    OfLarge.SetTarget(large = new BatchReencoder());
+                }
+
+                error = large.Pack(batch, header, target, level, renumbers, Unpacking.BytesMax, sizeMaxBytes);
+                if (error == BatchError.None)
+                {
+                    _packed.Write(large._packed.WrittenSpan);
+                }
             }
         }
 
@@ -115,14 +130,11 @@ public sealed class BatchReencoder : IDisposable
         _packed.GetSpan(RecordBatchHeader.SizeInBytes);
         _packed.Advance(RecordBatchHeader.SizeInBytes);
         CompressionCodecs.For(target).Compress((renumbers ? _numbered : _plain).WrittenSpan, _packed, level);
-        _plain.Release();
-        _numbered.Release();
         if (_packed.WrittenCount > sizeMaxBytes)
         {
             return BatchError.DecompressedTooLarge;
         }
 
-        ShrinkPacked();
         RecordBatchHeader changed = header with
         {
             BatchLength = _packed.WrittenCount - RecordBatchHeader.LogOverheadBytes,

@@ -10,6 +10,10 @@ public static class Unpacking
     /// compress.</summary>
     public static int CommonBytesMax { get; private set; } = 4 * 1024 * 1024;
 
+    /// <summary>The bound for a decoder beside others. It writes one byte more to see that it is over, and that byte
+    /// must not double its buffer.</summary>
+    internal static int SideBySideBytesMax => CommonBytesMax - 1;
+
     /// <summary>The largest buffer or codec's context that is kept for the next batch.</summary>
     internal static int KeptBytesMax => 4 * CommonBytesMax;
 

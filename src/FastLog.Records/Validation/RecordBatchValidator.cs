@@ -111,7 +111,7 @@ public static class RecordBatchValidator
         ref BatchSummary summary)
     {
         using ScratchBuffer scratch = ScratchBuffer.Borrow();
-        int sizeMaxBytes = Math.Min(options.DecompressedSizeMaxBytes, Unpacking.CommonBytesMax);
+        int sizeMaxBytes = Math.Min(options.DecompressedSizeMaxBytes, Unpacking.SideBySideBytesMax);
         _ = scratch.Writer.GetSpan((int)Math.Min(sizeMaxBytes, UsualRatioMax * records.Length));
         BatchError error = Unpack(records, codec, scratch.Writer, sizeMaxBytes);
         if (error == BatchError.DecompressedTooLarge && sizeMaxBytes < options.DecompressedSizeMaxBytes)
