@@ -78,16 +78,34 @@ public sealed class ConnectionLimitTests
         var (node, nodeConnection) = await host.ConnectServedAsync();
         Assert.True(nodeConnection.TryIntroduce(PeerKind.Node));
         List<TestPeer> silent = [];
-        for (var i = 0; i < 10 + (ConnectionReserve.Count / 2); i++)
+        for (var i = 0; i < 10 + ConnectionReserve.TrialsCount; i++)
         {
             silent.Add((await host.ConnectServedAsync()).Peer);
         }
 
         await silent[9].AssertClosedAsync();
-        await Until.True(() => host.Listener.ConnectionsOpen == 2 + (ConnectionReserve.Count / 2), "ten are gone");
+        await Until.True(() => host.Listener.ConnectionsOpen == 2 + ConnectionReserve.TrialsCount, "ten are gone");
         await node.SendAsync(TestPeer.NumberedFrame(1));
         Assert.Equal(1, TestPeer.NumberOf(await node.ReadFrameAsync()));
         Array.ForEach([client, node, .. silent], one => one.Dispose());
+    }
+
+    [Fact]
+    public async Task Leaked_admin_clients_make_room_for_the_next_operator()
+    {
+        var limits = new ConnectionLimits(Max: 0) { HasReserve = true };
+        await using var host = new TestHost(new NetworkOptions { ConnectionLimits = limits }, new ManualClock());
+        List<TestPeer> admins = [];
+        for (var i = 0; i <= ConnectionReserve.OperatorsCount; i++)
+        {
+            var (peer, connection) = await host.ConnectServedAsync();
+            admins.Add(peer);
+            Assert.True(connection.TryIntroduce(PeerKind.Operator));
+        }
+
+        await admins[0].AssertClosedAsync();
+        await Until.True(() => host.Listener.ConnectionsOpen == ConnectionReserve.OperatorsCount, "the others stay");
+        admins.ForEach(one => one.Dispose());
     }
 
     [Fact]

@@ -6,6 +6,7 @@ seconds, at the next offset. FLOODS in the environment, a regular expression, pi
     flood.py HOST PORT TLS_PORT CERTIFICATE SECONDS BROKER_PID FOLLOWER_PID
 """
 import asyncio
+import asyncio.sslproto
 import collections
 import gzip
 import itertools
@@ -29,6 +30,8 @@ ANSWER_SECONDS_MAX, BYSTANDER_SECONDS_MAX = 60, 5
 GZIP, ZSTD = 1, 4
 CODECS = ("gzip", "snappy", "lz4", "zstd", "uncompressed")
 TLS = ssl.create_default_context(cafile=CERTIFICATE)
+# By default each TLS connection of this script would take 256 KiB.
+asyncio.sslproto.SSLProtocol.max_size = 16 * KIB
 
 # What its clients do, how many they are, which of them use TLS in turn, and what happens beside them.
 Flood = collections.namedtuple("Flood", "runs count tls beside", defaults=(400, (False,), None))
@@ -290,8 +293,8 @@ def own_memory_mib():
 
 async def run_flood(flood):
     counts, connections, tls = collections.Counter(), [], itertools.cycle(flood.tls)
-    for at in range(0, flood.count, 100):
-        connecting = [connect(next(tls), counts) for _ in range(min(100, flood.count - at))]
+    for at in range(0, flood.count, 500):
+        connecting = [connect(next(tls), counts) for _ in range(min(500, flood.count - at))]
         connections += filter(None, await asyncio.gather(*connecting))
     runs = itertools.cycle(flood.runs)
     clients = [asyncio.create_task(client(next(runs), counts, *one)) for one in connections]

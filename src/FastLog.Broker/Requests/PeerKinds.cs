@@ -23,9 +23,11 @@ internal static class PeerKinds
         _ => PeerKind.Operator,
     };
 
-    // Kafka's followers have such a client id too.
+    // Followers call themselves broker-2-fetcher or the like, Kafka's too.
     private static bool IsOfNode(string? clientId) =>
-        clientId is not null
-        && (clientId.StartsWith("fastlog-node-", StringComparison.Ordinal)
-            || clientId.StartsWith("broker-", StringComparison.Ordinal));
+        HasNumberAfter(clientId, "broker-") || HasNumberAfter(clientId, "fastlog-node-");
+
+    private static bool HasNumberAfter(string? text, string prefix) =>
+        text is not null && text.Length > prefix.Length && char.IsAsciiDigit(text[prefix.Length])
+        && text.StartsWith(prefix, StringComparison.Ordinal);
 }

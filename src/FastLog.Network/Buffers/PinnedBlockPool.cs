@@ -28,9 +28,13 @@ public sealed class PinnedBlockPool : MemoryPool<byte>
     private static readonly int[] ClassBytes =
         [1024, SmallBytes, 16 * 1024, MediumBytes, LargeBytes, LargestPooledBytes];
 
+    // A little less than the time between the sweeps of a listener.
+    private static readonly TimeSpan UnusedTimeMin = TimeSpan.FromSeconds(9);
+
     private readonly BlockStack[] _classes;
     private readonly long _cacheBytesMax;
     private long _cachedBytes;
+    private long _lookedAt;
     private long _outstanding;
     private long _outstandingBytes;
     private volatile bool _disposed;
@@ -100,9 +104,17 @@ public sealed class PinnedBlockPool : MemoryPool<byte>
         _classes[block.ClassIndex].Push(block);
     }
 
-    /// <summary>Leaves the blocks to the collector that nobody has rented since the call before.</summary>
-    internal void DropUnused()
+    /// <summary>Leaves the blocks to the collector that nobody has rented since the look before. Any number of
+    /// listeners may call it, as often as they like.</summary>
+    internal void DropUnused(TimeProvider time)
     {
+        var lookedAt = Interlocked.Read(ref _lookedAt);
+        if (time.GetElapsedTime(lookedAt) < UnusedTimeMin
+            || Interlocked.CompareExchange(ref _lookedAt, time.GetTimestamp(), lookedAt) != lookedAt)
+        {
+            return;
+        }
+
         foreach (var stack in _classes)
         {
             Interlocked.Add(ref _cachedBytes, -stack.DropUnused());

@@ -48,8 +48,7 @@ public sealed class Connection
         ListenerName = listenerName;
         Queue = new ResponseQueue(this, context.Budget, context.Writes, context.Options);
         var reader = new TransportPipeReader(transport, context.Pool) { BeforeWait = AcknowledgeIfDue };
-        _reading = new ConnectionReadLoop(
-            this, context, reader, new ReadAhead(context.ReceiveBuffers, reader, transport));
+        _reading = new ConnectionReadLoop(this, context, reader);
         var output = new TransportSendBuffer(transport, context.Pool) { Share = context.SendBuffers };
         _sending = new ConnectionSendLoop(this, context, output);
         _lastActive = _started = context.Time.GetTimestamp();
@@ -153,6 +152,11 @@ public sealed class Connection
         }
 
         _kind = HasProved ? kind : PeerKind.Unknown;
+        if (_kind == PeerKind.Operator && ExceededLimit is not null)
+        {
+            _context.Reserve.KeepOperator(this);
+        }
+
         return true;
     }
 

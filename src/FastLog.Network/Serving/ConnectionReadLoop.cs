@@ -7,8 +7,7 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Network;
 
 /// <summary>Reads the frames of one connection and hands them to the processor, one pass per receive.</summary>
-internal sealed class ConnectionReadLoop(
-    Connection connection, ServingContext context, TransportPipeReader reader, ReadAhead readAhead)
+internal sealed class ConnectionReadLoop(Connection connection, ServingContext context, TransportPipeReader reader)
 {
     /// <summary>A long frame reserves at most so many bytes ahead.</summary>
     private const int ArrivalStepBytes = PinnedBlockPool.LargestPooledBytes;
@@ -22,6 +21,7 @@ internal sealed class ConnectionReadLoop(
 
     private readonly ResponseQueue _queue = connection.Queue;
     private readonly ArrivalBudget.Claim _claim = new(connection.Queue.WakeReader);
+    private readonly ReadAhead _readAhead = new(context.ReceiveBuffers, reader);
     private readonly FairnessYield _yield = new() { YieldsInPool = true };
     private long _turnStartBytes;
     private long _countedBytes;
@@ -49,7 +49,7 @@ internal sealed class ConnectionReadLoop(
         {
             if (connection.LoginRequestBytesMax is null)
             {
-                readAhead.Fit();
+                _readAhead.Fit();
             }
 
             ValueTask<ReadResult> read = reader.ReadAtLeastAsync(_needed);
@@ -96,7 +96,7 @@ internal sealed class ConnectionReadLoop(
     public void ReleaseBlocks()
     {
         reader.Complete();
-        readAhead.End();
+        _readAhead.End();
         context.Arrivals.Release(_claim);
         _queue.Budget.Release(_partialBytes);
         _partialBytes = 0;
@@ -194,7 +194,7 @@ internal sealed class ConnectionReadLoop(
 
         if (!_claim.IsOpen)
         {
-            if (sizeBytes <= PinnedBlockPool.MediumBytes && readAhead.TryBegin())
+            if (sizeBytes <= PinnedBlockPool.MediumBytes && _readAhead.TryBegin())
             {
                 return PassEnd.NeedsBytes;
             }

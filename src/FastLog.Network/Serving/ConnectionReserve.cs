@@ -9,15 +9,22 @@ namespace FastLog.Network;
 /// </summary>
 internal sealed class ConnectionReserve
 {
-    /// <summary>How many connections it has. Half of them may be on trial.</summary>
-    public const int Count = 256;
+    /// <summary>How many connections it has. Those that trials and operators cannot take are for nodes.</summary>
+    public const int Count = 384;
+
+    /// <summary>How many of them may be on trial.</summary>
+    public const int TrialsCount = 128;
+
+    /// <summary>How many of them operators may have.</summary>
+    public const int OperatorsCount = 64;
 
     // A trial may cost a TLS handshake, and clients that are turned away come again and again.
     private const int RetrialsPerSecondMax = 100;
     private const int RememberedSeconds = 10;
 
     private readonly Lock _gate = new();
-    private readonly Connection?[] _onTrial = new Connection?[Count / 2];
+    private readonly Connection?[] _onTrial = new Connection?[TrialsCount];
+    private readonly List<Connection> _ofOperators = [];
     private readonly HashSet<IPAddress> _turnedAway = [];
     private int _next;
     private int _retrialsCount;
@@ -46,6 +53,25 @@ internal sealed class ConnectionReserve
         {
             oldest.TurnAway();
         }
+    }
+
+    /// <summary>Keeps the connection of an operator. Applications leak admin clients, so the oldest makes room.
+    /// </summary>
+    public void KeepOperator(Connection connection)
+    {
+        Connection? oldest = null;
+        lock (_gate)
+        {
+            _ofOperators.RemoveAll(one => one.IsClosed);
+            _ofOperators.Add(connection);
+            if (_ofOperators.Count > OperatorsCount)
+            {
+                oldest = _ofOperators[0];
+                _ofOperators.RemoveAt(0);
+            }
+        }
+
+        oldest?.TurnAway();
     }
 
     /// <summary>Notes where a connection came from that has failed its trial.</summary>

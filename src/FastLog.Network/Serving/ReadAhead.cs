@@ -1,50 +1,42 @@
-using FastLog.Network.Transport;
-
 namespace FastLog.Network;
 
-/// <summary>Decides whether a connection may receive into large buffers, and counts them. For its read loop.</summary>
+/// <summary>Decides whether a connection may receive into large blocks, and counts them. For its read loop.</summary>
 internal sealed class ReadAhead
 {
+    // A request may begin in one block and end in the next.
+    private const int HeldBytes = 2 * PinnedBlockPool.MediumBytes;
+
     private readonly BufferShare _share;
     private readonly TransportPipeReader _reader;
-    private readonly TransportLayer _transport;
-    private int _takenBytes;
 
-    public ReadAhead(BufferShare share, TransportPipeReader reader, TransportLayer transport)
+    public ReadAhead(BufferShare share, TransportPipeReader reader)
     {
-        (_share, _reader, _transport) = (share, reader, transport);
-        Set(0);
+        (_share, _reader) = (share, reader);
+        reader.AheadBytesMax = PinnedBlockPool.SmallBytes;
     }
+
+    private bool IsOn => _reader.AheadBytesMax > PinnedBlockPool.SmallBytes;
 
     /// <summary>Has the connection read ahead, if there is room for that.</summary>
     public bool TryBegin()
     {
-        // A request may begin in one block and end in the next. TLS reads as much again beneath them.
-        var bytes = (_transport.Encrypts ? 4 : 2) * PinnedBlockPool.MediumBytes;
-        if (_takenBytes == 0 && _share.TryTake(bytes))
+        if (!IsOn && _share.TryTake(HeldBytes))
         {
-            Set(bytes);
+            _reader.AheadBytesMax = PinnedBlockPool.MediumBytes;
         }
 
-        return _takenBytes > 0;
+        return IsOn;
     }
 
     /// <summary>Follows the traffic; to be called before each read.</summary>
     public void Fit()
     {
-        if (!_reader.IsEmpty || _transport.HoldsReadAhead)
+        // The next request may be minutes away, so connections that wait for one keep half of the share at most.
+        if (_reader.IsEmpty && (!_reader.IsBusy || _share.IsScarce))
         {
-            if (_reader.IsBusy)
-            {
-                TryBegin();
-            }
-        }
-        else if (!_reader.IsBusy || _share.IsScarce)
-        {
-            // The next request may be minutes away, so connections that wait for one keep half of the share at most.
             End();
         }
-        else
+        else if (_reader.IsBusy)
         {
             TryBegin();
         }
@@ -52,17 +44,10 @@ internal sealed class ReadAhead
 
     public void End()
     {
-        if (_takenBytes > 0)
+        if (IsOn)
         {
-            _share.Return(_takenBytes);
-            Set(0);
+            _share.Return(HeldBytes);
+            _reader.AheadBytesMax = PinnedBlockPool.SmallBytes;
         }
-    }
-
-    private void Set(int takenBytes)
-    {
-        _takenBytes = takenBytes;
-        _reader.AheadBytesMax = takenBytes > 0 ? PinnedBlockPool.MediumBytes : PinnedBlockPool.SmallBytes;
-        _transport.AllowReadAhead(takenBytes > 0);
     }
 }

@@ -43,7 +43,8 @@ internal sealed class ServingContext(
 
     /// <summary>The one of clients that have not logged in yet: they take nothing from those that have. Small requests,
     /// which most logins are, never wait for those who want much.</summary>
-    public RequestBytesBudget LoginBudget { get; } = new(options.LoginBytesMax, PinnedBlockPool.SmallBytes);
+    public RequestBytesBudget LoginBudget { get; } =
+        new(options.LoginBytesMax, PinnedBlockPool.SmallBytes + options.RequestOverheadBytes);
 
     /// <summary>For listeners that name no other.</summary>
     public PlaintextChannelBuilder Plaintext { get; } = new PlaintextChannelBuilder(options.FileRegionSending);

@@ -329,7 +329,7 @@ public sealed class SocketListener : IAsyncDisposable
 
     private void Sweep()
     {
-        _context.Pool.DropUnused();
+        _context.Pool.DropUnused(_context.Time);
         foreach ((_, (Connection connection, _)) in _connections)
         {
             connection.Sweep();

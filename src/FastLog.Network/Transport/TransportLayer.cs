@@ -47,11 +47,8 @@ public abstract class TransportLayer
     /// <summary>Whether the peer is known to have closed the connection, though bytes may still be unread.</summary>
     public virtual bool HasPeerLeft => Socket is not null && PeerState.HasLeft(Socket);
 
-    /// <summary>Whether all bytes pass through buffers of its own.</summary>
-    internal virtual bool Encrypts => false;
-
-    /// <summary>Whether it has received bytes that no receive has taken yet.</summary>
-    internal virtual bool HoldsReadAhead => false;
+    /// <summary>Whether what it sends is copied into a buffer of its own, as for TLS.</summary>
+    internal bool Encrypts => Socket is not null && this is not PlaintextTransportLayer;
 
     /// <summary>The socket underneath.</summary>
     protected internal Socket Socket { get; }
@@ -102,11 +99,6 @@ public abstract class TransportLayer
         }
 
         Socket.Dispose();
-    }
-
-    /// <summary>Says whether it may receive into a large buffer of its own. For the task that receives.</summary>
-    internal virtual void AllowReadAhead(bool isAllowed)
-    {
     }
 
     /// <summary>Has TCP acknowledge at once what has arrived, and what arrives until the next send. Does nothing on

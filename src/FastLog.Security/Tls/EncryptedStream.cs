@@ -18,12 +18,21 @@ internal sealed class EncryptedStream : NetworkStream
     private const int ReadAheadBytes = 128 * 1024;
     private const int RecordBytes = 16 * 1024;
 
+    // For the whole process, since a connection that waits for memory keeps what it has read ahead. Beyond this,
+    // connections receive one record at a time.
+    private static readonly long ReadAheadsCountMax =
+        GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 32 / ReadAheadBytes;
+
+    private static int _readAheadsCount;
+
     // The receiving task writes too, when the peer renegotiates.
     private readonly Lock _writing = new();
     private ArraySegment<byte> _unsent;
     private ArraySegment<byte> _unread;
+    private int _isReadAheadCounted;
     private bool _expectsMore;
     private bool _hasReceived;
+    private volatile bool _isDisposed;
 
     public EncryptedStream(Socket socket)
         : base(socket, ownsSocket: false) => socket.Blocking = false;
@@ -33,12 +42,6 @@ internal sealed class EncryptedStream : NetworkStream
 
     /// <summary>Whether the handshake has ended well. From then on only a flush sends what is written.</summary>
     public bool IsEstablished { get; set; }
-
-    /// <summary>Whether it may receive many records at once. Otherwise it receives about one.</summary>
-    public bool ReadsAhead { get; set; } = true;
-
-    /// <summary>Whether it holds a buffer of received bytes.</summary>
-    public bool HasUnread => _unread.Count > 0;
 
     /// <summary>About how much is written before the next flush, so that the buffer need not grow.</summary>
     public int ExpectedBytes { get; set; }
@@ -89,6 +92,14 @@ internal sealed class EncryptedStream : NetworkStream
         }
     }
 
+    /// <summary>The connection has closed, so what it has read ahead is the collector's.</summary>
+    protected override void Dispose(bool disposing)
+    {
+        _isDisposed = true;
+        EndReadAhead();
+        base.Dispose(disposing);
+    }
+
     private static void Return(ArraySegment<byte> bytes)
     {
         if (bytes.Array is { } array)
@@ -120,12 +131,18 @@ internal sealed class EncryptedStream : NetworkStream
     /// <summary>False if neither bytes nor the end of the stream have arrived.</summary>
     private bool TryReceive()
     {
-        var array = ArrayPool<byte>.Shared.Rent(ReadsAhead ? ReadAheadBytes : RecordBytes);
+        var readsAhead = Volatile.Read(ref _readAheadsCount) < ReadAheadsCountMax;
+        var array = ArrayPool<byte>.Shared.Rent(readsAhead ? ReadAheadBytes : RecordBytes);
         var received = Socket.Receive(array.AsSpan(), SocketFlags.None, out var error);
         _expectsMore = received == array.Length;
         if (error == SocketError.Success)
         {
             _unread = new(array, 0, received);
+            if (readsAhead)
+            {
+                BeginReadAhead();
+            }
+
             return true;
         }
 
@@ -144,9 +161,30 @@ internal sealed class EncryptedStream : NetworkStream
         {
             Return(_unread);
             _unread = default;
+            EndReadAhead();
         }
 
         return count;
+    }
+
+    private void BeginReadAhead()
+    {
+        Interlocked.Increment(ref _readAheadsCount);
+        Interlocked.Exchange(ref _isReadAheadCounted, 1);
+
+        // Another thread may have disposed the stream meanwhile.
+        if (_isDisposed)
+        {
+            EndReadAhead();
+        }
+    }
+
+    private void EndReadAhead()
+    {
+        if (Interlocked.Exchange(ref _isReadAheadCounted, 0) == 1)
+        {
+            Interlocked.Decrement(ref _readAheadsCount);
+        }
     }
 
     private async ValueTask<int> ReadInPoolAsync(Memory<byte> buffer, CancellationToken cancellationToken)

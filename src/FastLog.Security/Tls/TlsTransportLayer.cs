@@ -46,10 +46,6 @@ internal sealed class TlsTransportLayer : TransportLayer
     /// <inheritdoc/>
     public override X509Certificate2? PeerCertificate => _peerCertificate;
 
-    internal override bool Encrypts => true;
-
-    internal override bool HoldsReadAhead => _encrypted.HasUnread;
-
     /// <inheritdoc/>
     public override async ValueTask HandshakeAsync(CancellationToken cancellationToken)
     {
@@ -128,8 +124,6 @@ internal sealed class TlsTransportLayer : TransportLayer
         base.Close();
         _stream.Dispose();
     }
-
-    internal override void AllowReadAhead(bool isAllowed) => _encrypted.ReadsAhead = isAllowed;
 
     // Each record adds a head and a tag.
     private void Expect(int plainBytes) => _encrypted.ExpectedBytes = plainBytes + (plainBytes / 128);
