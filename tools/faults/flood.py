@@ -1,7 +1,8 @@
 """Floods the broker that tools/faults/memory-limit.sh has started, in one way after the other.
 
-Meanwhile a bystander writes small records, and now and then one of 1 MB. Each has to be acknowledged within five
-seconds, at the next offset. FLOODS in the environment, a regular expression, picks floods by their names.
+Meanwhile a bystander writes small records, and now and then one of 1 MB. Each has to be acknowledged at the next
+offset, within five seconds; a flood that saturates the CPUs may delay it for a minute. FLOODS in the environment, a
+regular expression, picks floods by their names.
 
     flood.py HOST PORT TLS_PORT CERTIFICATE SECONDS BROKER_PID FOLLOWER_PID
 """
@@ -33,8 +34,10 @@ TLS = ssl.create_default_context(cafile=CERTIFICATE)
 # By default each TLS connection of this script would take 256 KiB.
 asyncio.sslproto.SSLProtocol.max_size = 16 * KIB
 
-# What its clients do, how many they are, which of them use TLS in turn, and what happens beside them.
-Flood = collections.namedtuple("Flood", "runs count tls beside", defaults=(400, (False,), None))
+# What its clients do, how many they are, which of them use TLS in turn, what happens beside them, and how long the
+# bystander may wait.
+Flood = collections.namedtuple(
+    "Flood", "runs count tls beside seconds_max", defaults=(400, (False,), None, BYSTANDER_SECONDS_MAX))
 
 
 def crc_of_byte(crc):
@@ -183,7 +186,7 @@ def reading_slowly(frame):
     async def run(reader, writer, counts):
         await send(writer, frame * 5)
         while part := await reader.read(16 * KIB):
-            counts["KiB read"] += len(part) // KIB
+            counts["bytes read"] += len(part)
             await asyncio.sleep(0.5)
         raise ConnectionResetError
     return run
@@ -317,6 +320,11 @@ def create_topics(caller):
             sys.exit(f"creating the topic {name} failed with the error {error}")
 
 
+def costly(runs):
+    """Each request takes many milliseconds of a CPU, and the bystander has its turn after one of each client."""
+    return Flood(runs, seconds_max=ANSWER_SECONDS_MAX)
+
+
 def list_floods(megabyte):
     large, huge = produce("flood", [megabyte]), produce("flood", [megabyte] * 8)
     fitting = [zeros(7 * MIB, GZIP), zeros(7 * MIB, ZSTD), zeros(768 * KIB, ZSTD), plain(500_000)]
@@ -326,14 +334,13 @@ def list_floods(megabyte):
         "requests of 8 MB": Flood([asking(huge)]),
         "requests of 100 MB": Flood([asking(produce("flood", [megabyte] * 100))]),
         "slow senders": Flood([sending_slowly(large), sending_slowly(huge)]),
-        # Fewer clients, because each of these batches takes many milliseconds of a CPU, and the bystander has its turn.
-        "compressed batches": Flood(packed, 40),
+        "compressed batches": costly(packed + [asking(produce("lz4", [one])) for one in fitting[:3]]),
         "requests that never end": Flood([never_finishing(huge), never_finishing(produce("flood", [plain(60_000)]))]),
-        "answers that nobody reads": Flood([never_reading(metadata(2000, 100))]),
+        "answers that nobody reads": costly([never_reading(metadata(2000, 100))]),
         "requests with many entries":
-            Flood([never_reading(metadata(16_000, 240)), never_reading(metadata(2_000_000, 1))], 40),
+            costly([never_reading(metadata(16_000, 240)), never_reading(metadata(2_000_000, 1))]),
     }
-    floods["all at once"] = Flood([run for flood in floods.values() for run in flood.runs], 100)
+    floods["all at once"] = costly([run for flood in floods.values() for run in flood.runs])
     for codec in CODECS:
         floods[f"repacking to {codec}"] = Flood([asking(produce(codec, [one])) for one in fitting], 40)
     writing = [asking(produce("flood", [plain(100_000)]))]
@@ -363,14 +370,14 @@ def main():
         print(f"{name}: {bystander.most_mib} MiB of its own; {waits}; {dict(counts)}", flush=True)
         if bystander.failure:
             sys.exit(f"{name}: {bystander.failure}")
-        if max(bystander.longest.values()) > BYSTANDER_SECONDS_MAX:
+        if max(bystander.longest.values()) > flood.seconds_max:
             late.append(name)
 
         # All memory is free again when the flood is over.
         if outcome(caller.ask(produce("flood", [megabyte] * 8)))[0] != 0:
             sys.exit(f"{name}: a large request failed afterwards")
     if late:
-        sys.exit(f"a write waited more than {BYSTANDER_SECONDS_MAX} s beside: {'; '.join(late)}")
+        sys.exit(f"a write waited too long beside: {'; '.join(late)}")
 
 
 main()

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs a broker under a memory limit, floods it (flood.py), and prints the most memory that it had. Fails if it was
-# killed, lost a record, or let a bystander wait for five seconds. Not part of the test run; leaves nothing behind.
+# killed, lost a record, or let a bystander wait too long. Not part of the test run; leaves nothing behind.
 #
 #   ./tools/faults/memory-limit.sh [MiB, default 256] [seconds of each flood, default 15] [KEY=VALUE...]
 #
