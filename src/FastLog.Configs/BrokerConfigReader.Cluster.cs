@@ -71,7 +71,7 @@ internal sealed partial class BrokerConfigReader
         MirrorFetchersCount = Int("mirror.num.fetchers"),
         FetchPartitionBytesMax = Int("replica.fetch.max.bytes"),
         FetchBytesMax = Int("replica.fetch.response.max.bytes"),
-        PooledBytesMax = new TrafficShares(QueuedRequestBytesMax()).PooledBytes,
+        PooledBytesMax = new TrafficShares(QueuedRequestBytesMax()).FollowersPooledBytes,
         FetchersCount = Math.Max(1, Int("num.replica.fetchers")),
         FetchAheadBytesMin = Int("replica.fetch.ahead.min.bytes"),
         FetchBytesMin = Int("replica.fetch.min.bytes"),

@@ -27,8 +27,13 @@ internal readonly record struct TrafficShares(long QueuedBytes)
     /// <summary>The large buffers in which connections receive and send.</summary>
     public long BufferBytes => QueuedBytes;
 
-    /// <summary>The free blocks that a pool of the network keeps.</summary>
-    public long PooledBytes => QueuedBytes / 2;
+    /// <summary>The free blocks that the pool of the listeners keeps: about all that can be in use at a time. Pinned
+    /// blocks cannot be compacted, so dropping and allocating them under load takes more of the heap than keeping them.
+    /// </summary>
+    public long PooledBytes => 2 * QueuedBytes;
+
+    /// <summary>The free blocks that the pool of the followers keeps.</summary>
+    public long FollowersPooledBytes => QueuedBytes / 2;
 
     /// <summary>The free arrays that are kept for unpacking and repacking batches.</summary>
     public long ScratchBytes => QueuedBytes / 2;
