@@ -11,7 +11,7 @@ public sealed class RepackingMemoryTests
     [Fact]
     public void Many_threads_keep_no_more_arrays_than_few()
     {
-        var arrays = ScratchArrays.Bounded(MiB, cpusCount: 2);
+        var arrays = ScratchArrays.Bounded(MiB, MiB, cpusCount: 2);
         var lent = Enumerable.Range(0, 16).Select(_ => arrays.Rent(MiB)).ToList();
         foreach (var array in lent)
         {
@@ -26,12 +26,39 @@ public sealed class RepackingMemoryTests
     [Fact]
     public void A_rare_large_array_is_made_to_measure_and_not_kept()
     {
-        var arrays = ScratchArrays.Bounded(MiB, cpusCount: 2);
+        var arrays = ScratchArrays.Bounded(MiB, MiB, cpusCount: 2);
         var array = arrays.Rent(MiB + 1);
         arrays.Return(array);
 
         Assert.Equal(MiB + 1, array.Length);
         Assert.NotSame(array, arrays.Rent(MiB + 1));
+    }
+
+    [Fact]
+    public void One_array_of_each_uncommon_size_is_kept()
+    {
+        var arrays = ScratchArrays.Bounded(MiB, 4 * MiB, cpusCount: 2);
+        byte[][] lent = [arrays.Rent(3 * MiB), arrays.Rent(3 * MiB)];
+        Array.ForEach(lent, arrays.Return);
+
+        Assert.Same(lent[0], arrays.Rent(4 * MiB));
+        Assert.NotSame(lent[1], arrays.Rent(4 * MiB));
+    }
+
+    [Fact]
+    public void Arrays_are_kept_only_while_batches_come()
+    {
+        var arrays = ScratchArrays.Bounded(MiB, MiB, cpusCount: 2);
+        var array = arrays.Rent(MiB);
+        arrays.Return(array);
+        arrays.DropUnused();
+        Assert.Same(array, arrays.Rent(MiB));
+        arrays.Return(array);
+
+        arrays.DropUnused();
+        arrays.DropUnused();
+
+        Assert.NotSame(array, arrays.Rent(MiB));
     }
 
     [Theory]

@@ -23,35 +23,17 @@ internal abstract class NativeContext : SafeHandle
 internal static class IdleContext<TContext>
     where TContext : NativeContext, new()
 {
-    private static readonly TContext?[] Idle = new TContext?[2 * Environment.ProcessorCount];
+    private static readonly IdleSlots<TContext> Idle = new(2 * Environment.ProcessorCount);
 
     /// <summary>Takes an idle context, or a new one.</summary>
-    public static TContext Take()
-    {
-        var cpu = Thread.GetCurrentProcessorId();
-        for (var i = 0; i < Idle.Length; i++)
-        {
-            if (Interlocked.Exchange(ref Idle[(cpu + i) % Idle.Length], null) is { } context)
-            {
-                return context;
-            }
-        }
-
-        return new TContext();
-    }
+    public static TContext Take() => Idle.Take() ?? new TContext();
 
     /// <summary>Gives a context back that is fit for the next use; one that is not is disposed instead.</summary>
     public static void Return(TContext context)
     {
-        var cpu = Thread.GetCurrentProcessorId();
-        for (var i = 0; i < Idle.Length; i++)
+        if (!Idle.TryKeep(context))
         {
-            if (Interlocked.CompareExchange(ref Idle[(cpu + i) % Idle.Length], context, null) is null)
-            {
-                return;
-            }
+            context.Dispose();
         }
-
-        context.Dispose();
     }
 }

@@ -28,7 +28,12 @@ public static class Unpacking
     public static void Limit(long bytesMax, long commonBytesMax)
     {
         BytesMax = (int)Math.Min(BytesMax, bytesMax);
+        var isScarce = commonBytesMax < CommonBytesMax;
         CommonBytesMax = (int)Math.Min(CommonBytesMax, commonBytesMax);
-        Arrays = ScratchArrays.Bounded(CommonBytesMax, Environment.ProcessorCount);
+        Arrays =
+            ScratchArrays.Bounded(CommonBytesMax, isScarce ? CommonBytesMax : KeptBytesMax, Environment.ProcessorCount);
     }
+
+    /// <summary>Lets go of the arrays that are kept for batches, if none has needed one since the last call.</summary>
+    public static void DropUnused() => Arrays.DropUnused();
 }

@@ -58,9 +58,7 @@ internal static class ProcessSizing
     private static (BrokerConfig Config, Action Tell) FitToMachine(BrokerConfig config, int cpusCount, ILogger log)
     {
         // Without a limit, the heap may take all of the machine's memory.
-        var defaults = new MemoryDefaults(HeapBytes, cpusCount);
-        Unpacking.Limit(Unpacking.BytesMax, defaults.CommonUnpackedBytes);
-        var keys = defaults.MachineKeysFor(config);
+        var keys = new MemoryDefaults(HeapBytes, cpusCount).MachineKeysFor(config);
         var fitted = keys.Count > 0 ? config.WithDefaults(keys) : config;
         return (fitted, Tell);
 
