@@ -50,15 +50,14 @@ public sealed class MemoryBoundTests
         var (peer, connection) = await host.ConnectServedAsync();
         var sending = peer.SendAsync(frame);
         await Until.True(() => connection.Queue.IsWaitingForOthers, "the third request waits");
+        time.Advance(4_000);
+        Assert.False(oldestConnection.IsClosed || newestConnection.IsClosed);
         time.Advance(2_000);
-        Assert.False(newestConnection.IsClosed);
-        time.Advance(1_000);
 
         await sending;
         Assert.Equal([1], await peer.ReadFrameAsync());
-        Assert.True(newestConnection.IsClosed);
-        Assert.False(oldestConnection.IsClosed);
-        Assert.Contains("did not finish its request", Assert.Single(host.Log.Lines), StringComparison.Ordinal);
+        Assert.True(oldestConnection.IsClosed && newestConnection.IsClosed);
+        Assert.All(host.Log.Lines, line => Assert.Contains("did not finish its", line, StringComparison.Ordinal));
         Array.ForEach([oldest, newest, peer], one => one.Dispose());
     }
 
@@ -111,8 +110,141 @@ public sealed class MemoryBoundTests
 
         await sending;
         Assert.Equal([1], await peer.ReadFrameAsync());
-        Assert.Single(host.Log.Lines);
+        Assert.Empty(host.Log.Lines);
         Array.ForEach([peer, .. slow], one => one.Dispose());
+    }
+
+    [Theory]
+    [InlineData(60_000, 5_000)]
+    [InlineData(FrameBytes, 300_000)]
+    public async Task Steady_senders_are_not_closed_however_long_others_wait(int frameBytes, int bytesPerSecond)
+    {
+        var time = new ManualClock();
+        await using var host = new TestHost(Options with { QueuedBytesMax = 1_000, BufferBytesMax = 0 }, time);
+        host.Processor.OnRequest = AnswerShortly;
+        var frame = TestPeer.NumberedFrame(1, frameBytes);
+        var peers = await BeginManyAsync(host, frame, count: 3);
+        var connections = host.Processor.Seen.ToArray();
+
+        // The second has gone ahead of the third. It gives way, unless it holds too much by then.
+        var sentBytes = 1_000;
+        for (var second = 0; second < 9; second++, sentBytes += bytesPerSecond)
+        {
+            for (var i = 0; i < peers.Length; i++)
+            {
+                _ = peers[i].SendAsync(frame.AsMemory(sentBytes, bytesPerSecond));
+                var (connection, expected) = (connections[i], sentBytes + bytesPerSecond);
+                await Until.True(
+                    () => connection.BytesReceived == expected || connection.Queue.IsWaitingForOthers, "it is read");
+            }
+
+            time.Advance(1_000);
+        }
+
+        await Task.WhenAll(peers.Select(async peer =>
+        {
+            await peer.SendAsync(frame.AsMemory(sentBytes));
+            Assert.Equal([1], await peer.ReadFrameAsync());
+        }));
+        Assert.Empty(host.Log.Lines);
+        Array.ForEach(peers, one => one.Dispose());
+    }
+
+    [Fact]
+    public void Only_one_of_the_largest_requests_exceeds_the_bound()
+    {
+        var budget = new ArrivalBudget(bytesMax: 100, requestBytesMax: 100_000);
+
+        Assert.Equal((1, 2), (CountGranted(sizeBytes: 100_000), CountGranted(sizeBytes: 20_000)));
+
+        int CountGranted(int sizeBytes) => Enumerable.Range(0, 5).Count(_ =>
+        {
+            var claim = new ArrivalBudget.Claim(() => { });
+            budget.Open(claim, sizeBytes, isOfNode: false);
+            return budget.TryReserve(claim, arrivedBytes: 0, sizeBytes);
+        });
+    }
+
+    [Theory]
+    [InlineData(10_000)]
+    [InlineData(500_000)]
+    public async Task Other_requests_do_not_wait_behind_blocked_writes_of_their_size(int frameBytes)
+    {
+        var options = new NetworkOptions { QueuedBytesMax = 1_000, WriteBytesMax = 750, BufferBytesMax = 0 };
+        await using var host = new TestHost(options, new ManualClock());
+        var blocked = await BlockWritesAsync(host, frameBytes);
+        using var consumer = host.Connect();
+
+        await consumer.SendAsync(TestPeer.NumberedFrame(2, frameBytes));
+
+        Assert.Equal([1], await consumer.ReadFrameAsync());
+        Array.ForEach(blocked, one => one.Dispose());
+    }
+
+    [Fact]
+    public async Task The_first_request_after_its_login_counts_as_that_of_a_node()
+    {
+        await using var host = new TestHost(Options with { QueuedBytesMax = 1_000 }, new ManualClock());
+        host.Processor.OnRequest = AnswerShortly;
+        var frame = TestPeer.NumberedFrame(1, 500_000);
+        var slow = await BeginManyAsync(host, frame, count: 5);
+        host.Processor.OnBegin = begun => begun.BeginLogin(10_000);
+        var (follower, connection) = await host.ConnectServedAsync();
+        Assert.True(connection.TryIntroduce(PeerKind.Node));
+        Assert.Equal(PeerKind.Unknown, connection.Kind);
+        connection.EndLogin();
+
+        await follower.SendAsync(frame);
+
+        Assert.Equal([1], await follower.ReadFrameAsync());
+        Array.ForEach([follower, .. slow], one => one.Dispose());
+    }
+
+    [Fact]
+    public async Task One_connection_does_not_fill_the_bound_of_other_requests()
+    {
+        await using var host = new TestHost(Options with { WriteBytesMax = 1_500_000 }, new ManualClock());
+        host.Processor.OnRequest = host.Processor.HoldShort;
+        var (greedy, connection) = await host.ConnectServedAsync();
+        var frame = TestPeer.NumberedFrame(1, 50_000);
+        _ = greedy.SendAsync(Enumerable.Range(0, 11).SelectMany(_ => frame).ToArray());
+        await Until.True(() => connection.Queue.IsReaderWaiting, "it is stopped");
+        host.Processor.OnRequest = AnswerShortly;
+
+        using var member = host.Connect();
+        await member.SendAsync(frame);
+
+        Assert.Equal([1], await member.ReadFrameAsync());
+        Assert.Equal(5, connection.PendingResponses);
+        greedy.Dispose();
+    }
+
+    [Fact]
+    public async Task Announcing_a_request_takes_no_large_buffers()
+    {
+        await using var host = new TestHost(Options, new ManualClock());
+
+        var peers = await BeginManyAsync(host, TestPeer.NumberedFrame(1, 60_000), count: 2);
+
+        Assert.Equal(0, host.Listener.BufferBytes);
+        Array.ForEach(peers, one => one.Dispose());
+    }
+
+    [Fact]
+    public async Task Blocked_writes_do_not_close_a_consumer_that_pauses()
+    {
+        var time = new ManualClock();
+        var options = Options with { WriteBytesMax = 750, SocketSendBufferBytes = 10_000 };
+        await using var host = new TestHost(options, time);
+        var (paused, connection) = await host.ConnectServedAsync(receiveBufferBytes: 10_000);
+        await paused.SendAsync(TestPeer.NumberedFrame(2, 500_000));
+        await Until.True(() => connection.Queue.IsSending, "its answer is on the way");
+        var blocked = await BlockWritesAsync(host, frameBytes: 10_000);
+
+        time.Advance(20_000);
+
+        Assert.Equal(2, TestPeer.NumberOf(await paused.ReadFrameAsync()));
+        Array.ForEach([paused, .. blocked], one => one.Dispose());
     }
 
     [Theory]
@@ -315,6 +447,27 @@ public sealed class MemoryBoundTests
         budget.Release(1);
         Assert.False(budget.HasWaiters);
         peer.Dispose();
+    }
+
+    /// <summary>One write fills the bound and is not answered, and five more wait. Other requests are answered.
+    /// </summary>
+    private static async Task<TestPeer[]> BlockWritesAsync(TestHost host, int frameBytes)
+    {
+        const int WriteNumber = 1 << 24;
+        var writes = new RequestStream { IsOfWrites = true };
+        host.Processor.FindStream = (in frame) => TestPeer.ByteAt(frame, 0) == 1 ? writes : null;
+        host.Processor.OnRequest = host.Processor.HoldShort;
+        var peers = new TestPeer[6];
+        for (var i = 0; i < peers.Length; i++)
+        {
+            (peers[i], var connection) = await host.ConnectServedAsync();
+            _ = peers[i].SendAsync(TestPeer.NumberedFrame(WriteNumber, frameBytes));
+            await Until.True(
+                () => i == 0 ? !host.Processor.Held.IsEmpty : connection.Queue.IsWaitingForOthers, "the write waits");
+        }
+
+        host.Processor.OnRequest = AnswerShortly;
+        return peers;
     }
 
     private static async Task<(TestPeer, Connection)> SendAllButTheEndAsync(TestHost host, byte[] frame)

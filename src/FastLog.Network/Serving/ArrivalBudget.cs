@@ -7,7 +7,8 @@ namespace FastLog.Network;
 /// <remarks>
 /// <para>Unfinished requests could fill the bound and wait for each other for ever. So two of each size may leave it
 /// and arrive to their end. One is the oldest, so that every request has its turn. The other is the newest, so that a
-/// fast sender need not wait for all the slow ones that came before it.</para>
+/// fast sender need not wait for all the slow ones that came before it. The largest requests have only the
+/// place of the oldest, since a second one would cost too much.</para>
 /// <para>Lock order: the gate of a <see cref="ResponseQueue"/>, then this one's; waiters are woken outside of it. The
 /// gate is taken only while some request is at the bound.</para>
 /// </remarks>
@@ -19,7 +20,9 @@ internal sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
     private const int SizesCount = 8;
 
     private readonly Lock _gate = new();
-    private readonly Line[] _lines = [.. Enumerable.Range(0, SizesCount + 1).Select(_ => new Line())];
+    private readonly Line[] _lines =
+        [.. Enumerable.Range(0, SizesCount + 1).Select(index => new Line { LetsNewestAhead = index > 0 })];
+
     private long _reservedBytes;
     private long _arrivedBytes;
     private long _lastNumber;
@@ -27,6 +30,9 @@ internal sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
 
     /// <summary>How much of these requests has arrived.</summary>
     public long ArrivedBytes => Interlocked.Read(ref _arrivedBytes);
+
+    /// <summary>The size of the largest request.</summary>
+    public int RequestBytesMax => requestBytesMax;
 
     public bool HasWaiters
     {
@@ -48,6 +54,7 @@ internal sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
             index++;
         }
 
+        (claim.Budget, claim.SizeBytes) = (this, sizeBytes);
         (claim.Line, claim.Number) = (_lines[index], Interlocked.Increment(ref _lastNumber));
     }
 
@@ -96,7 +103,7 @@ internal sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
             {
                 line.Oldest = GrantBeyond(claim);
             }
-            else if (line.Newest is null)
+            else if (line.HasPlaceForNewest)
             {
                 line.Newest = GrantBeyond(claim);
             }
@@ -109,13 +116,26 @@ internal sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
         }
     }
 
-    /// <summary>Whether a request went ahead as the newest of its size, and a newer one now waits for it.</summary>
-    public bool DelaysNewer(Claim claim)
+    /// <summary>A request that went ahead as the newest of its size gives that place to a still newer one, and goes on
+    /// by its age. It counts against the bound again, so it keeps its place if the bound would be exceeded by much.
+    /// </summary>
+    public void LetNewerPass(Claim claim)
     {
         lock (_gate)
         {
-            return claim.Line is { } line && line.Newest == claim && line.Waiting.Last?.Value.Number > claim.Number;
+            if (claim.Line is not { Waiting.Last.Value: { } newest } line || line.Newest != claim
+                || newest.Number < claim.Number
+                || Interlocked.Read(ref _reservedBytes) + claim.ReservedBytes
+                    > bytesMax + Math.Max(bytesMax / 4, PinnedBlockPool.LargestPooledBytes))
+            {
+                return;
+            }
+
+            Interlocked.Add(ref _reservedBytes, claim.ReservedBytes);
+            line.Newest = null;
         }
+
+        WakeGranted();
     }
 
     /// <summary>The request was taken, or its connection has ended. Wakes those that have room now.</summary>
@@ -150,6 +170,11 @@ internal sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
         Interlocked.Add(ref _arrivedBytes, -claim.ArrivedBytes);
         Interlocked.Add(ref _reservedBytes, -claim.ReservedBytes);
         (claim.Line, claim.ArrivedBytes, claim.ReservedBytes) = (null, 0, 0);
+        WakeGranted();
+    }
+
+    private void WakeGranted()
+    {
         while (Volatile.Read(ref _atBoundCount) > 0 && GrantNext() is { } next)
         {
             next.Wake();
@@ -177,7 +202,7 @@ internal sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
     private Claim? GrantNext(Line line) =>
         line.Waiting.First?.Value is not { } first ? null
         : line.Oldest is null ? line.Oldest = GrantBeyond(first)
-        : line.Newest is null ? line.Newest = GrantBeyond(line.Waiting.Last!.Value)
+        : line.HasPlaceForNewest ? line.Newest = GrantBeyond(line.Waiting.Last!.Value)
         : TryGrantWithin(first) ? first
         : null;
 
@@ -223,6 +248,10 @@ internal sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
         /// <summary>It is beyond the bound, because it was the newest.</summary>
         public Claim? Newest { get; set; }
 
+        public bool LetsNewestAhead { get; init; }
+
+        public bool HasPlaceForNewest => LetsNewestAhead && Newest is null;
+
         public void Add(Claim claim)
         {
             if (Waiting.Last is not { } last || last.Value.Number < claim.Number)
@@ -247,6 +276,11 @@ internal sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
     internal sealed class Claim(Action wake)
     {
         private LinkedListNode<Claim>? _place;
+
+        /// <summary>What its last request counted against; null before the first.</summary>
+        public ArrivalBudget? Budget { get; set; }
+
+        public int SizeBytes { get; set; }
 
         /// <summary>Where its request waits at the bound; null between requests.</summary>
         public Line? Line { get; set; }

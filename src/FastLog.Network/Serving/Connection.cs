@@ -18,7 +18,7 @@ namespace FastLog.Network;
 /// </remarks>
 public sealed class Connection
 {
-    /// <summary>How long a request that went ahead of older ones may take while a newer one waits.</summary>
+    /// <summary>How long a request that went ahead of older ones keeps that place from a newer one.</summary>
     private const int AheadSecondsMax = 2;
 
     private readonly ServingContext _context;
@@ -111,8 +111,8 @@ public sealed class Connection
 
     internal ResponseQueue Queue { get; }
 
-    /// <summary>What the peer says that it is.</summary>
-    internal PeerKind Kind => _kind;
+    /// <summary>What the peer says that it is. That counts once it has logged in.</summary>
+    internal PeerKind Kind => HasProved ? _kind : PeerKind.Unknown;
 
     /// <summary>The limit of connections that this one came in beyond; null if it was within.</summary>
     internal int? ExceededLimit { get; init; }
@@ -141,17 +141,19 @@ public sealed class Connection
     /// <summary>The client has logged in, perhaps once more. Any thread may call it, before the answer.</summary>
     public void EndLogin() => _awaitsLogin = false;
 
-    /// <summary>Notes what a request says of the peer. That counts once the peer has logged in.</summary>
+    /// <summary>Notes what a request says of the peer.</summary>
     /// <returns>False if the connection was closed, because it has a place that is not for clients.</returns>
     internal bool TryIntroduce(PeerKind kind)
     {
         if (kind == PeerKind.Client && ExceededLimit is not null)
         {
+            _context.Reserve.NoteTurnedAway(RemoteEndPoint.Address);
             TurnAway();
             return false;
         }
 
-        _kind = HasProved ? kind : PeerKind.Unknown;
+        // A follower's first request after its login is its longest, and must count as a node's while it arrives.
+        _kind = HasProved || kind == PeerKind.Node ? kind : PeerKind.Unknown;
         if (_kind == PeerKind.Operator && ExceededLimit is not null)
         {
             _context.Reserve.KeepOperator(this);
@@ -164,7 +166,6 @@ public sealed class Connection
     internal void TurnAway()
     {
         _context.Counters.CountRefused();
-        _context.Reserve.NoteTurnedAway(RemoteEndPoint.Address);
         Close(
             $"{ExceededLimit} connections are open (max.connections, whose default follows the memory)",
             LogLevel.Warning,
@@ -337,25 +338,33 @@ public sealed class Connection
 
     /// <summary>Closes the connection if it stands still with memory that others wait for. Called once a second by one
     /// timer, while anybody waits.</summary>
-    /// <param name="areArrivalsFull">Whether requests wait to be read.</param>
-    /// <param name="isBudgetFull">Whether requests wait to be taken.</param>
-    internal void CloseIfStalled(bool areArrivalsFull, bool isBudgetFull)
+    internal void CloseIfStalled(in Shortage shortage)
     {
         ArrivalBudget.Claim claim = _reading.Claim;
         bool holdsRequest = claim.ReservedBytes > 0 && !Queue.IsWaitingForOthers;
-        bool holdsAnswers = Queue.IsSending && Queue.Bytes >= PinnedBlockPool.SmallBytes;
-        var isSlow = _aheadWatch.IsStalled(holdsRequest && claim.Line?.Newest == claim, claim.Number, AheadSecondsMax);
+        bool holdsAnswers =
+            Queue.IsSending && Queue.Bytes >= PinnedBlockPool.SmallBytes + _context.Options.RequestOverheadBytes;
+        if (_aheadWatch.IsStalled(holdsRequest && claim.Line?.Newest == claim, claim.Number, AheadSecondsMax))
+        {
+            claim.Budget?.LetNewerPass(claim);
+        }
+
+        var isRequestInTheWay =
+            holdsRequest && (claim.Budget == _context.Arrivals ? shortage.OfArrivals : shortage.OfOtherArrivals);
+        var areAnswersInTheWay = holdsAnswers && (Queue.IsSendingWrite ? shortage.OfWrites : shortage.OfBudget);
+
+        // A short request holds little, so each small block of it is progress enough.
+        var progress = claim.GrantsCount
+            + (claim.SizeBytes <= PinnedBlockPool.MediumBytes ? BytesReceived / PinnedBlockPool.SmallBytes : 0);
         string? what =
-            _receiveWatch.IsStalled(areArrivalsFull && holdsRequest, claim.GrantsCount)
-                ? $"finish its request for {StallWatch.SecondsMax}"
-            : isSlow && _context.Arrivals.DelaysNewer(claim) ? $"finish its request for {AheadSecondsMax}"
-            : _sendWatch.IsStalled(isBudgetFull && holdsAnswers, BytesSent)
-                ? $"read its responses for {StallWatch.SecondsMax}"
+            _receiveWatch.IsStalled(isRequestInTheWay, progress) ? "finish its request"
+            : _sendWatch.IsStalled(areAnswersInTheWay, BytesSent) ? "read its responses"
             : null;
         if (what is not null)
         {
             Close(
-                $"it did not {what} seconds while others waited for the memory (queued.max.request.bytes)",
+                $"it did not {what} for {StallWatch.SecondsMax} seconds while others waited for the memory "
+                    + "(queued.max.request.bytes)",
                 LogLevel.Warning,
                 null);
         }

@@ -19,6 +19,9 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
     /// <summary>The first two bytes of a TLS handshake, which look like those of a large size.</summary>
     private const int TlsHandshake = 0x1603;
 
+    /// <summary>So much of a frame tells what kind of request it is.</summary>
+    private const int HeadBytes = FrameDecoder.SizeFieldBytes + sizeof(short);
+
     private readonly ResponseQueue _queue = connection.Queue;
     private readonly ArrivalBudget.Claim _claim = new(connection.Queue.WakeReader);
     private readonly ReadAhead _readAhead = new(context.ReceiveBuffers, reader);
@@ -97,7 +100,7 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
     {
         reader.Complete();
         _readAhead.End();
-        context.Arrivals.Release(_claim);
+        _claim.Budget?.Release(_claim);
         _queue.Budget.Release(_partialBytes);
         _partialBytes = 0;
     }
@@ -151,7 +154,7 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
 
             if (status == FrameStatus.Incomplete)
             {
-                return AwaitRest(buffer.Length, sizeBytes);
+                return AwaitRest(buffer, sizeBytes);
             }
 
             PendingResponse response = context.RentResponse();
@@ -168,7 +171,7 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
             long? sentBytes = _queue.IsSending ? null : connection.BytesSent;
             bool goesOn = Process(frame, response);
             connection.QuickAcks.OnRequest(frame.Length, _queue.MayOverlap, sentBytes);
-            context.Arrivals.Release(_claim);
+            _claim.Budget?.Release(_claim);
             if (!goesOn)
             {
                 return PassEnd.Stop;
@@ -179,8 +182,9 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
     }
 
     /// <summary>Notes what the unfinished frame takes and how many bytes are worth waking up for.</summary>
-    private PassEnd AwaitRest(long arrivedBytes, int sizeBytes)
+    private PassEnd AwaitRest(in ReadOnlySequence<byte> arrived, int sizeBytes)
     {
+        var arrivedBytes = arrived.Length;
         _needed = FrameDecoder.SizeFieldBytes + sizeBytes;
         if (sizeBytes <= PinnedBlockPool.SmallBytes)
         {
@@ -199,25 +203,37 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
                 return PassEnd.NeedsBytes;
             }
 
-            if (_queue.TryBegin(null) is not Admission.Admitted and var refusal)
+            if (arrivedBytes < HeadBytes)
+            {
+                _needed = HeadBytes;
+                return PassEnd.NeedsBytes;
+            }
+
+            var stream = context.Writes is null
+                ? null
+                : context.Processor.StreamOf(arrived.Slice(FrameDecoder.SizeFieldBytes));
+            if (_queue.TryBegin(stream, bytes: null) is not Admission.Admitted and var refusal)
             {
                 return EndOf(refusal);
             }
 
-            context.Arrivals.Open(_claim, sizeBytes, connection.Kind == PeerKind.Node);
+            var isOfNode = connection.Kind == PeerKind.Node;
+            var isApart = (isOfNode || context.Writes is not null) && stream is not { IsOfWrites: true }
+                && sizeBytes <= context.OtherArrivals.RequestBytesMax;
+            (isApart ? context.OtherArrivals : context.Arrivals).Open(_claim, sizeBytes, isApart && isOfNode);
         }
 
         // In steps that grow with what has arrived: announcing much reserves little.
         long stepBytes = Math.Clamp(3 * arrivedBytes, PinnedBlockPool.SmallBytes, ArrivalStepBytes);
         _needed = (int)Math.Min(_needed, arrivedBytes + stepBytes);
-        return EndOf(_queue.TryReserve(context.Arrivals, _claim, arrivedBytes, _needed));
+        return EndOf(_queue.TryReserve(_claim, arrivedBytes, _needed));
     }
 
     /// <summary>Whoever has not logged in yet is charged for all of a request as soon as he announces it: there may be
     /// thousands of him.</summary>
     private PassEnd ChargeStranger(int sizeBytes)
     {
-        Admission admission = _partialBytes > 0 ? Admission.Admitted : _queue.TryBegin(sizeBytes);
+        Admission admission = _partialBytes > 0 ? Admission.Admitted : _queue.TryBegin(null, sizeBytes);
         _partialBytes = admission == Admission.Admitted ? sizeBytes : 0;
         return EndOf(admission);
     }

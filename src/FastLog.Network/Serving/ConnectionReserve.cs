@@ -74,7 +74,7 @@ internal sealed class ConnectionReserve
         oldest?.TurnAway();
     }
 
-    /// <summary>Notes where a connection came from that has failed its trial.</summary>
+    /// <summary>Notes where a client came from that was on trial.</summary>
     public void NoteTurnedAway(IPAddress address)
     {
         lock (_gate)

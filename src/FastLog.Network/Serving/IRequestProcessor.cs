@@ -14,7 +14,8 @@ public interface IRequestProcessor
     /// Names the stream of a request. <see cref="Process"/> is called once all requests before it, except for those of
     /// the same stream, have their responses completed. A request without a stream (null) overlaps with no other.
     /// </summary>
-    /// <param name="frame">The request without its size field; valid only until the call returns.</param>
+    /// <param name="frame">The request without its size field; valid only until the call returns. Where writes have a
+    /// share of their own, the listener also asks with the first two bytes or more of a long request.</param>
     RequestStream? StreamOf(in ReadOnlySequence<byte> frame) => null;
 
     /// <summary>

@@ -17,10 +17,10 @@ internal sealed class ReadAhead
 
     private bool IsOn => _reader.AheadBytesMax > PinnedBlockPool.SmallBytes;
 
-    /// <summary>Has the connection read ahead, if there is room for that.</summary>
+    /// <summary>Has the connection read ahead, if it sends much and there is room for that.</summary>
     public bool TryBegin()
     {
-        if (!IsOn && _share.TryTake(HeldBytes))
+        if (!IsOn && _reader.IsBusy && _share.TryTake(HeldBytes))
         {
             _reader.AheadBytesMax = PinnedBlockPool.MediumBytes;
         }
@@ -36,7 +36,7 @@ internal sealed class ReadAhead
         {
             End();
         }
-        else if (_reader.IsBusy)
+        else
         {
             TryBegin();
         }

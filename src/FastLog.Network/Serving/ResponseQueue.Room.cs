@@ -7,6 +7,7 @@ internal sealed partial class ResponseQueue
     private const long KeptBytesMax = 2 * 1024 * 1024;
 
     private long _keptBytes;
+    private bool _asksForWrite;
 
     /// <summary>The bytes of this connection's requests and responses that count against the bounds.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
@@ -35,15 +36,34 @@ internal sealed partial class ResponseQueue
         }
     }
 
-    private bool IsFull => _count >= options.ConnectionPendingResponsesMax || _bytes >= _bytesMax;
+    /// <summary>Whether the answer that is being sent counts against the bound of writes.</summary>
+    public bool IsSendingWrite
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _taken is { IsWrite: true };
+            }
+        }
+    }
+
+    private bool IsFull => _count >= options.ConnectionPendingResponsesMax || _bytes >= BytesMax;
+
+    // What is not a write has the smaller of the shared bounds, and no connection fills that alone either.
+    private long BytesMax => writes is null || _asksForWrite
+        ? _bytesMax
+        : Math.Min(_bytesMax, Math.Max(1, (options.QueuedBytesMax - options.WriteBytesMax) / 2));
 
     /// <summary>Asks whether the first bytes of a long request may be taken in.</summary>
+    /// <param name="stream">The request's stream, if that is known.</param>
     /// <param name="bytes">What to charge against the bound of all connections; null for a request that reserves its
     /// memory as it arrives.</param>
-    public Admission TryBegin(long? bytes)
+    public Admission TryBegin(RequestStream? stream, long? bytes)
     {
         lock (_gate)
         {
+            _asksForWrite = IsWrite(stream);
             return _closed || _draining ? Admission.Stopped
                 : WaitsWhileMuted() ? Admission.Wait
                 : ChargeIfRoom(bytes is null ? null : _budget, bytes ?? 0, isShort: false);
@@ -51,7 +71,7 @@ internal sealed partial class ResponseQueue
     }
 
     /// <summary>Asks whether a long request may arrive up to <paramref name="wantedBytes"/>.</summary>
-    public Admission TryReserve(ArrivalBudget arrivals, ArrivalBudget.Claim claim, long arrivedBytes, long wantedBytes)
+    public Admission TryReserve(ArrivalBudget.Claim claim, long arrivedBytes, long wantedBytes)
     {
         lock (_gate)
         {
@@ -60,7 +80,7 @@ internal sealed partial class ResponseQueue
                 return Admission.Stopped;
             }
 
-            return WaitUnless(arrivals.TryReserve(claim, arrivedBytes, wantedBytes));
+            return WaitUnless(claim.Budget!.TryReserve(claim, arrivedBytes, wantedBytes));
         }
     }
 

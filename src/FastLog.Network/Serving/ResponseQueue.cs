@@ -146,6 +146,7 @@ internal sealed partial class ResponseQueue(
                 return Admission.Wait;
             }
 
+            _asksForWrite = response.IsWrite;
             if (chargedBytes > 0)
             {
                 // Its memory is in use already, so nobody would be helped if it waited.
@@ -335,7 +336,7 @@ internal sealed partial class ResponseQueue(
             // A reader that a full queue stopped is woken only when there is room for many requests, not for each
             // response.
             bool hasRoom = _count <= options.ConnectionPendingResponsesMax / 4 * 3
-                && _bytes <= _bytesMax / 4 * 3;
+                && _bytes <= BytesMax / 4 * 3;
             wake = (hasRoom || _count == 0) && TakeReaderWait(ReaderWait.Room);
             drained = _draining && _count == 0;
         }

@@ -32,8 +32,14 @@ internal sealed class ServingContext(
     public RequestBytesBudget? Writes { get; } =
         options.WriteBytesMax > 0 ? BudgetOf(options.WriteBytesMax, options) : null;
 
+    /// <summary>The one of arriving writes, and of whatever is too long for <see cref="OtherArrivals"/>.</summary>
     public ArrivalBudget Arrivals { get; } =
         new(options.QueuedBytesMax < 0 ? -1 : options.QueuedBytesMax / 2, options.SocketRequestBytesMax);
+
+    /// <summary>The one of fetches, commits, joins and the like. Blocked writes may be waiting for those.</summary>
+    public ArrivalBudget OtherArrivals { get; } = new(
+        options.QueuedBytesMax < 0 ? -1 : options.QueuedBytesMax / 8,
+        (int)Math.Clamp(options.QueuedBytesMax / 16, PinnedBlockPool.LargestPooledBytes, int.MaxValue));
 
     public BufferShare ReceiveBuffers { get; } = new(options.BufferBytesMax / 2);
 

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using FastLog.Network.Transport;
 using FastLog.Platform;
+using FastLog.Records;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -78,7 +79,7 @@ public sealed class SocketListener : IAsyncDisposable
     /// <summary>The bytes of requests in flight over all connections.</summary>
     public long QueuedBytes =>
         _context.Budget.Bytes + (_context.Writes?.Bytes ?? 0) + _context.LoginBudget.Bytes
-        + _context.Arrivals.ArrivedBytes;
+        + _context.Arrivals.ArrivedBytes + _context.OtherArrivals.ArrivedBytes;
 
     /// <summary>What the large buffers of all connections count.</summary>
     internal long BufferBytes => _context.ReceiveBuffers.Bytes + _context.SendBuffers.Bytes;
@@ -330,6 +331,7 @@ public sealed class SocketListener : IAsyncDisposable
     private void Sweep()
     {
         _context.Pool.DropUnused(_context.Time);
+        Unpacking.DropUnused();
         foreach ((_, (Connection connection, _)) in _connections)
         {
             connection.Sweep();
@@ -339,13 +341,16 @@ public sealed class SocketListener : IAsyncDisposable
     private void CloseStalled()
     {
         _context.Reserve.Tick();
-        var areArrivalsFull = _context.Arrivals.HasWaiters;
-        var isBudgetFull = _context.Budget.HasWaiters || _context.Writes is { HasWaiters: true };
-        if (areArrivalsFull || isBudgetFull)
+        var shortage = new Shortage(
+            OfArrivals: _context.Arrivals.HasWaiters,
+            OfOtherArrivals: _context.OtherArrivals.HasWaiters,
+            OfWrites: _context.Writes is { HasWaiters: true },
+            OfBudget: _context.Budget.HasWaiters);
+        if (shortage != default)
         {
             foreach ((_, (Connection connection, _)) in _connections)
             {
-                connection.CloseIfStalled(areArrivalsFull, isBudgetFull);
+                connection.CloseIfStalled(shortage);
             }
         }
     }
