@@ -14,6 +14,10 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
 
     internal const string QueuedKey = "queued.max.request.bytes";
 
+    /// <summary>The client id of a restore. It brings limits on batches back as they were, also those that
+    /// <see cref="WhyBatchesDoNotFit"/> would refuse: the records matter more.</summary>
+    internal const string RestoreClientId = "fastlog-restore";
+
     private const string RequestKey = "socket.request.max.bytes";
     private const string ConnectionsKey = "max.connections";
     private const string TailCacheKey = "log.append.buffer.bytes";
@@ -23,6 +27,9 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
     private const long RequestDivisor = 32;
     private const long RequestHeadBytes = 64 * KiB;
     private const long RequestBytesPerEntry = 512;
+
+    // About so many of the largest requests can exceed the bounds at a time: some that arrive, and one that was taken.
+    private const int RequestsBeyondCount = 3;
 
     // The runtime's code, the threads' stacks, codecs, the kernel's socket buffers, and pages on their way to the disk.
     private const long BesideHeapBytes = 112 * MiB;
@@ -126,6 +133,15 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
             return null;
         }
 
+        // No amount of memory raises the default above the usual one.
+        if (bytes > NumberOf(BrokerConfigDefinitions.Catalog[RequestKey].Default) - RequestHeadBytes)
+        {
+            return string.Create(
+                CultureInfo.InvariantCulture,
+                $"{key}={bytes} needs {RequestKey}={bytes + RequestHeadBytes} or more, but broker {config.NodeId} has "
+                + $"{config.SocketRequestBytesMax}. Restart the brokers with that value, and with the memory for it.");
+        }
+
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{key}={bytes} needs a memory limit of {Math.Ceiling((double)bytes * RequestDivisor / MiB)} MiB. The "
@@ -170,6 +186,9 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
             (TailCacheKey, config.AppendBufferBytes, config.LogDirs.Count),
             ("log.index.cache.bytes", config.IndexCacheBytes, config.LogDirs.Count),
             (QueuedKey, config.QueuedRequestBytesMax, 1),
+
+            // The default is made to fit beside the queued bytes.
+            (RequestKey, config.Values.IsSet(RequestKey) ? config.SocketRequestBytesMax : 0, RequestsBeyondCount),
             ("log.cleaner.dedupe.buffer.size", config.Cleaner.DedupeBufferBytes, 1),
             (TieringConfig.CacheKey, config.Tiering.Url is null ? 0 : config.Tiering.CacheBytes, 1),
         ];
@@ -181,11 +200,14 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
 
         var named = bounds.Where(bound => bound.Bytes > 0).Select(bound => string.Create(
             CultureInfo.InvariantCulture,
-            $"{bound.Key}={bound.Bytes}{(bound.Count > 1 ? $" for each of {bound.Count} log directories" : "")}"));
+            $"{bound.Key}={bound.Bytes}{TimesOf(bound.Key, bound.Count)}"));
         return string.Create(
             CultureInfo.InvariantCulture,
             $"These memory limits add up to {totalBytes / MiB:F0} MiB, but the heap may take only {heapBytes / MiB} "
             + $"MiB: {string.Join(", ", named)}. Lower them, or give the node more memory");
+
+        static string TimesOf(string key, int count) =>
+            count > 1 ? $" for each of {count} {(key == RequestKey ? "requests" : "log directories")}" : "";
     }
 
     private static void Lower(Dictionary<string, string> chosen, string key, long value)

@@ -125,6 +125,8 @@ public sealed class MemoryDefaultsTests
     [InlineData(256, "", "8388608", null)]
     [InlineData(256, "", "20971520", "needs a memory limit of 640 MiB")]
     [InlineData(640, "", "20971520", null)]
+    [InlineData(256, "", "200000000", "needs socket.request.max.bytes=200065536")]
+    [InlineData(8192, "", "200000000", null)]
     [InlineData(256, "", "2147483647", null)]
     [InlineData(256, "socket.request.max.bytes=30000000", "20971520", null)]
     [InlineData(256, "message.max.bytes=20971520", "20971520", null)]
@@ -180,6 +182,10 @@ public sealed class MemoryDefaultsTests
         Assert.Contains(
             "164 MiB, but the heap may take only 144 MiB: log.append.buffer.bytes=16777216 for each of 8 log",
             Problem(Directories + "log.append.buffer.bytes=16777216"),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "socket.request.max.bytes=104857600 for each of 3 requests",
+            Problem("socket.request.max.bytes=104857600"),
             StringComparison.Ordinal);
 
         static string? Problem(string text) => MemoryDefaults.WhyBoundsExceed(144 * MiB, Fit(256, text));

@@ -52,9 +52,10 @@ cat "$data/key.pem" "$data/certificate.pem" >"$data/keystore.pem"
 read -r port tls_port controller_port < <(python3 -c '
 import socket, sys
 print(*[one.getsockname()[1] for one in [socket.create_server((sys.argv[1], 0)) for _ in range(3)]])' "$host")
+# The nodes have a listener of their own, because max.connections does not hold for that one.
 readonly of_both=(
   cluster.id=bWVtb3J5LWxpbWl0LXNoAA "controller.quorum.voters=1@$host:$controller_port" controller.listener.names=CONTROLLER
-  listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT
+  listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT,NODES:PLAINTEXT inter.broker.listener.name=NODES
   http.listeners= log.segment.bytes=67108864 log.retention.bytes=134217728 log.retention.check.interval.ms=1000
   log.initial.task.delay.ms=0 log.segment.delete.delay.ms=0
 )
@@ -69,13 +70,13 @@ wait_for() {
 (
   if [ -n "$group" ]; then echo "$BASHPID" >"$group/cgroup.procs"; else export "DOTNET_GCHeapHardLimit=$(printf %x $((bytes / 2)))"; fi
   exec "$server" server --override node.id=1 process.roles=broker,controller "log.dirs=$data/logs" \
-    "listeners=PLAINTEXT://$host:$port,SSL://$host:$tls_port,CONTROLLER://$host:$controller_port" \
+    "listeners=PLAINTEXT://$host:$port,SSL://$host:$tls_port,NODES://$host:0,CONTROLLER://$host:$controller_port" \
     "ssl.keystore.location=$data/keystore.pem" "${of_both[@]}" "${overrides[@]}"
 ) >"$data/output" 2>&1 &
 broker=$!
 # The follower has no limit. It holds a replica of one topic, for the flood that slows it down.
-"$server" server --override node.id=2 process.roles=broker "log.dirs=$data/follower" "listeners=PLAINTEXT://$host:0" \
-  "${of_both[@]}" >"$data/follower-output" 2>&1 &
+"$server" server --override node.id=2 process.roles=broker "log.dirs=$data/follower" \
+  "listeners=PLAINTEXT://$host:0,NODES://$host:0" "${of_both[@]}" >"$data/follower-output" 2>&1 &
 follower=$!
 wait_for "$broker" "$data/output"
 wait_for "$follower" "$data/follower-output"

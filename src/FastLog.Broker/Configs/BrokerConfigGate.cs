@@ -95,6 +95,14 @@ internal sealed class BrokerConfigGate(
     // A value that is stored already passes, since AlterConfigs repeats all that is to stay.
     private ConfigAlterationResult? JudgeBatchSize(RequestContext context, ConfigAlteration alteration)
     {
+        // A restore, and a mirror that follows its source, only repeat what was chosen for another cluster.
+        if (context.Header.ClientId == MemoryDefaults.RestoreClientId
+            || (alteration.Resource.Type == ConfigResourceType.Topic
+                && node.Image.FindTopic(alteration.Resource.Name) is { Mirror: not null }))
+        {
+            return null;
+        }
+
         var stored = node.Image.FindConfigs(alteration.Resource);
         var reason = alteration.Operations
             .Where(one => one.Kind == ConfigOperationKind.Set && stored.GetValueOrDefault(one.Name) != one.Value)

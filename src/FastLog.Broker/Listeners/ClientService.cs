@@ -251,8 +251,7 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
             config.ConnectionsPerIpMax,
             _hosts.Merge(config.ConnectionsPerIpMaxOverrides, config.ConnectionsPerHostMaxOverrides),
             config.Quotas.ListenerConnectionsMax,
-            // Clients may use the listener of the nodes too, and the memory does not grow for them there.
-            MemoryDefaults.LimitsConnections(config) ? null : config.NodesListenerName)
+            config.NodesListenerName)
         {
             HasReserve = MemoryDefaults.LimitsConnections(config),
         };

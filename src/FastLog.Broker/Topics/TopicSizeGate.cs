@@ -37,6 +37,7 @@ internal sealed class TopicSizeGate(ClientService broker)
     private string? WhyRefused(RequestContext context, CreateTopicsRequest.CreatableTopic topic) =>
         topic.Configs.Select(one => MemoryDefaults.WhyBatchesDoNotFit(broker.Config, one.Name, one.Value))
             .FirstOrDefault(why => why is not null) is { } reason
+        && context.Header.ClientId != MemoryDefaults.RestoreClientId
         && broker.Node.Image.FindTopic(topic.Name) is null
         && context.Check(AclResourceType.Topic, topic.Name) == ErrorCode.None
             ? reason

@@ -45,6 +45,42 @@ public sealed class SmallMemoryTests
     }
 
     [Fact]
+    public async Task A_restore_brings_back_a_limit_on_batches_that_the_memory_cannot_serve()
+    {
+        using var scratch = new ScratchDirectory(isInMemory: true);
+        await using var host = await StartAsync(scratch, "socket.request.max.bytes", "4259840");
+        using var client = new TestClient(host.Server.EndPoints[0].EndPoint) { ClientId = "fastlog-restore" };
+        var request = new CreateTopicsRequest();
+        var topic = request.Topics.Add();
+        (topic.Name, topic.NumPartitions, topic.ReplicationFactor) = ("t", 1, 1);
+        var config = topic.Configs.Add();
+        (config.Name, config.Value) = ("max.message.bytes", "100663296");
+
+        Assert.Equal(ErrorCode.None, client.Send(request, 7).Topics[0].ErrorCode);
+        Assert.Equal(ErrorCode.None, client.Configure(Topic, "t", ("max.message.bytes", "20971520")).ErrorCode);
+        Assert.Equal(ErrorCode.None, client.Configure(BrokerType, "", ("message.max.bytes", "20971520")).ErrorCode);
+    }
+
+    [Fact]
+    public async Task The_listener_between_brokers_is_exempt_from_the_default_limit_on_connections()
+    {
+        using var scratch = new ScratchDirectory(isInMemory: true);
+        await using var host = await StartAsync(
+            scratch,
+            "max.connections",
+            "1",
+            "listeners=PLAINTEXT://127.0.0.1:0,NODES://127.0.0.1:0",
+            "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,NODES:PLAINTEXT",
+            "inter.broker.listener.name=NODES");
+        using var first = new TestClient(host.Server.EndPoints[0].EndPoint);
+        first.CreateTopic("t");
+
+        using var other = new TestClient(host.Server.EndPoints[1].EndPoint);
+
+        Assert.Equal(ErrorCode.None, other.Send(new FetchRequest { MaxWaitMs = 0 }, 12).ErrorCode);
+    }
+
+    [Fact]
     public async Task Nodes_and_operators_get_in_when_clients_have_taken_all_connections()
     {
         using var scratch = new ScratchDirectory(isInMemory: true);
@@ -63,13 +99,13 @@ public sealed class SmallMemoryTests
         Assert.Equal(ErrorCode.None, node.Send(new FetchRequest { MaxWaitMs = 0 }, 12).ErrorCode);
     }
 
-    private static Task<NodeHost> StartAsync(ScratchDirectory scratch, string key, string lowered)
+    private static Task<NodeHost> StartAsync(ScratchDirectory scratch, string key, string lowered, params string[] more)
     {
         var properties = ServerProperties.Empty.With(
         [
             "listeners=PLAINTEXT://127.0.0.1:0", "http.listeners=", $"log.dirs={scratch.Path}",
             ScratchDirectory.SmallJournal,
-        ]);
+        ]).With(more);
         var config = BrokerConfig.Parse(properties, "localhost").Config;
         return NodeHost.StartAsync(config.WithDefaults(new Dictionary<string, string> { [key] = lowered }));
     }

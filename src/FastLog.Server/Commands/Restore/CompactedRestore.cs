@@ -18,7 +18,7 @@ internal sealed class CompactedRestore(RestoreJob job, NewTopic topic, SavedTopi
         ["cleanup.policy"] = "compact",
         ["confluent.key.schema.validation"] = "false",
         ["confluent.value.schema.validation"] = "false",
-        ["max.message.bytes"] = int.MaxValue.ToString(CultureInfo.InvariantCulture),
+        ["max.message.bytes"] = RecordLoader.RecordBytesMax.ToString(CultureInfo.InvariantCulture),
         ["segment.bytes"] = "1073741824",
         ["message.timestamp.type"] = "CreateTime",
         ["message.timestamp.before.max.ms"] = long.MaxValue.ToString(CultureInfo.InvariantCulture),
@@ -84,9 +84,7 @@ internal sealed class CompactedRestore(RestoreJob job, NewTopic topic, SavedTopi
             .ConfigureAwait(false);
         var values = configs.ToDictionary(config => config.Name, config => config.Value);
         return !values.ContainsKey(TieringRules.SnapshotKey)
-            // Earlier releases loaded with another limit on batches.
-            || WhileLoading.All(loading =>
-                loading.Key == "max.message.bytes" || values.GetValueOrDefault(loading.Key) == loading.Value);
+            || WhileLoading.All(loading => values.GetValueOrDefault(loading.Key) == loading.Value);
     }
 
     private async Task<PartitionReport> LoadAsync(

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using FastLog.Client;
 using FastLog.Configs;
 using FastLog.Configs.Variables;
 using FastLog.Server.Commands.Health;
@@ -140,7 +141,8 @@ internal sealed class RestoreCommand
         }
 
         var source = contents.Choose(parsed.GetValue(_from), url);
-        await using var admin = ClientCommand.Connect(parsed);
+        await using var admin =
+            new AdminClient(ClientCommand.Options(parsed) with { ClientId = MemoryDefaults.RestoreClientId });
         var brokers = await NewBrokers.DescribeAsync(admin, config, cancellationToken).ConfigureAwait(false);
         var run = new RestoreRun(new(admin, ClientCommand.Options(parsed), survey, contents, source, options));
         RestoreReport report;
