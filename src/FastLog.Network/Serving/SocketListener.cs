@@ -331,7 +331,6 @@ public sealed class SocketListener : IAsyncDisposable
     private void Sweep()
     {
         _context.Pool.DropUnused(_context.Time);
-        Unpacking.DropUnused();
         foreach ((_, (Connection connection, _)) in _connections)
         {
             connection.Sweep();

@@ -1,8 +1,14 @@
+using FastLog.Platform;
+
 namespace FastLog.Records;
 
 /// <summary>How much memory this process spends on unpacking the batches of producers.</summary>
 public static class Unpacking
 {
+    private static readonly TimeSpan IdlePeriod = TimeSpan.FromSeconds(10);
+
+    private static ITimer? _sweep;
+
     /// <summary>Most bytes that the records of a batch may unpack to, whatever a check allows.</summary>
     public static int BytesMax { get; private set; } = 100 * 1024 * 1024;
 
@@ -32,8 +38,8 @@ public static class Unpacking
         CommonBytesMax = (int)Math.Min(CommonBytesMax, commonBytesMax);
         Arrays =
             ScratchArrays.Bounded(CommonBytesMax, isScarce ? CommonBytesMax : KeptBytesMax, Environment.ProcessorCount);
-    }
 
-    /// <summary>Lets go of the arrays that are kept for batches, if none has needed one since the last call.</summary>
-    public static void DropUnused() => Arrays.DropUnused();
+        // Arrays that no batch has needed for a while go back, as they do from the runtime's own pool.
+        _sweep ??= NodeEnvironment.Current.Time.CreateTimer(_ => Arrays.DropUnused(), null, IdlePeriod, IdlePeriod);
+    }
 }
