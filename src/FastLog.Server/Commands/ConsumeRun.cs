@@ -128,6 +128,9 @@ internal sealed class ConsumeRun(ConsumerOptions options)
         }
     }
 
+    // Times in milliseconds have 13 digits from 2001 to 2286.
+    private static bool LooksLikeTime(long? offset) => offset is >= 1_000_000_000_000 and < 10_000_000_000_000;
+
     private void CountRead(long offsetsCount) => Interlocked.Add(ref _offsetsRead, Math.Max(0, offsetsCount));
 
     private bool IsDone(RecordPrinter printer) => printer.Count >= CountMax || (!Follow && _ends.Count == 0);
@@ -290,6 +293,12 @@ internal sealed class ConsumeRun(ConsumerOptions options)
     {
         var ends = await survey.AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
         var firsts = await survey.AskAsync(StartPosition.Earliest, cancellationToken).ConfigureAwait(false);
+        var highestEnd = ends.Values.DefaultIfEmpty().Max();
+        if (new[] { From.Offset, Until?.Offset }.FirstOrDefault(one => one > highestEnd && LooksLikeTime(one)) is { } ms)
+        {
+            throw new FormatException($"offset {ms} is beyond the end of every partition; for a time, write s@{ms}");
+        }
+
         if (Until is { } until && !Searches)
         {
             foreach (var (partition, found) in await survey.AskAsync(until, cancellationToken).ConfigureAwait(false))

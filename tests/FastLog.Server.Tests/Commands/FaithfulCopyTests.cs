@@ -24,6 +24,20 @@ public sealed class FaithfulCopyTests(CommandBroker broker) : IClassFixture<Comm
         Assert.Equal(values, await ConsumeAsync(words));
     }
 
+    [Theory]
+    [InlineData("--from")]
+    [InlineData("--until")]
+    public async Task A_time_in_milliseconds_is_not_taken_for_an_offset(string option)
+    {
+        await SampleRecords.ProduceAsync(broker.Servers, _topic, hoursAgo: [1]);
+
+        var (exitCode, output, errors) =
+            await broker.Shell.RunAsync($"fastlog consume {_topic} {option} 1799165000000");
+
+        Assert.Equal((true, ""), (exitCode != 0, output));
+        Assert.Contains("write s@1799165000000", errors, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Records_that_are_deleted_before_their_turn_fail_the_command()
     {

@@ -121,8 +121,9 @@ internal static class PresenceChecks
             var id = gone is [var only] ? $"{only}" : "ID";
             sentences.Add(
                 $"Start {NameOf(gone)}, and stop no other meanwhile. If the process runs, its log says why it has not "
-                + $"joined. If it is gone for good, move its replicas with 'fastlog cluster drain {id} --execute', and "
-                + $"then remove it with 'fastlog cluster unregister {id}'.");
+                + "joined. If it is gone for good, start a node with the same id on an empty disk. Or, once another "
+                + $"broker can take its replicas, move them with 'fastlog cluster drain {id} --execute', and then "
+                + $"remove it with 'fastlog cluster unregister {id}'.");
         }
 
         if (cutOff.Count > 0)
