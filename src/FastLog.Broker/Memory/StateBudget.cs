@@ -149,11 +149,6 @@ internal sealed class StateBudget : IDisposable
         lock (_counting)
         {
             var census = new StateCensus(_heapBytes);
-            lock (_lock)
-            {
-                _ledger.BeginCensus();
-            }
-
             _count(census);
             if (NowMs - _strangersSinceMs >= StrangersKeptMs)
             {

@@ -17,9 +17,9 @@ internal sealed class StateLedger(StateCensus first)
     private readonly Dictionary<ClientShape, Client> _clients = [];
     private readonly long[] _addedBytes = new long[StateCensus.Kinds.Length];
 
-    // What was added while the census was being taken. It may have missed that, which does not mean that entries went.
+    // What the last census lacked of the newest entries. They may have gone, or may not have been stored yet. A share
+    // that is lowered never rises again, so the next census decides.
     private readonly long[] _lateBytes = new long[StateCensus.Kinds.Length];
-    private bool _isCounting;
     private long _countedBytes = first.UsedBytes;
     private long _largestBytes = LargestOf(first);
 
@@ -56,7 +56,6 @@ internal sealed class StateLedger(StateCensus first)
         var bytes = Census.CostOf(state.Kind, state.Bytes);
         AddedBytes += bytes;
         _addedBytes[(int)state.Kind] += bytes;
-        _lateBytes[(int)state.Kind] += _isCounting ? bytes : 0;
         CollectionsMarshal.GetValueRefOrAddDefault(Census.Holders, state.Holder, out _) += bytes;
         AddToClient(state.Shape, state, bytes);
         if (state.Shape.NameLength > 0)
@@ -65,15 +64,13 @@ internal sealed class StateLedger(StateCensus first)
         }
     }
 
-    /// <summary>A census begins, and clients go on adding meanwhile.</summary>
-    public void BeginCensus() => _isCounting = true;
-
     /// <summary>Goes on from a new census.</summary>
     public void Follow(StateCensus census)
     {
         for (var kind = 0; kind < _addedBytes.Length; kind++)
         {
-            var expectedBytes = Census.Bytes[kind] + _addedBytes[kind];
+            var expectedBytes = Census.Bytes[kind] + _lateBytes[kind] + _addedBytes[kind];
+            _lateBytes[kind] = Math.Clamp(expectedBytes - census.Bytes[kind], 0, _addedBytes[kind]);
             var keptBytes = census.Bytes[kind] + _lateBytes[kind];
             if (keptBytes < expectedBytes)
             {
@@ -93,8 +90,6 @@ internal sealed class StateLedger(StateCensus first)
         }
 
         Array.Clear(_addedBytes);
-        Array.Clear(_lateBytes);
-        _isCounting = false;
         (Census, AddedBytes, _countedBytes, _largestBytes) = (census, 0, census.UsedBytes, LargestOf(census));
     }
 

@@ -80,14 +80,15 @@ public sealed class StateLedgerTests
     }
 
     [Fact]
-    public void A_client_keeps_what_it_has_added_while_a_census_was_taken()
+    public void Entries_that_a_census_has_missed_count_until_the_next_one_misses_them_too()
     {
         _ledger.Add(Producers("t", "client", 1000));
-        _ledger.BeginCensus();
         _ledger.Add(Producers("t", "client", 3000));
-        _ledger.Follow(CensusOf(1000));
 
+        _ledger.Follow(CensusOf(1000));
         Assert.Equal(4000, _ledger.LargestClients(1)[0].Bytes);
+        _ledger.Follow(CensusOf(3000));
+        Assert.Equal(3000, _ledger.LargestClients(1)[0].Bytes);
     }
 
     [Fact]
