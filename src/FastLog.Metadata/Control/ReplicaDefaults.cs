@@ -20,8 +20,8 @@ internal sealed class ReplicaDefaults(ControllerOptions options, MetadataImage i
     /// <summary>The replication factor of a new topic. One that was chosen is not lowered to fit the cluster.</summary>
     public int Factor => ChosenFactor ?? Math.Clamp(BrokersCount, 1, UsualFactor);
 
-    /// <summary>Whether the file of any broker is known. A dedicated controller that is upgraded before the brokers knows
-    /// none. It must store no default then, which would take the place of their choice for good.</summary>
+    /// <summary>Whether the file of any broker is known. A dedicated controller that is upgraded before the brokers
+    /// knows none. It must store no default then, which would take the place of their choice for good.</summary>
     public bool KnowsFiles => options.Config.Given.IsBroker || _brokers.Any(ReplicaKeys.AreToldBy);
 
     private int? ChosenFactor =>

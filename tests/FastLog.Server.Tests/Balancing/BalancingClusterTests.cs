@@ -114,7 +114,7 @@ public sealed class BalancingClusterTests : IAsyncLifetime
         await _cluster.StopAsync(_old[0]);
         await Wait.UntilAsync(async () => (await SafeToStopCommand.CheckAsync(Options, _old[1], Wait.Timeout())).Checks
             .Where(check => check.Status == HealthStatus.Failed).Select(check => check.Name)
-            .SequenceEqual(["quorum", "offline"]));
+            .SequenceEqual(["quorum", "offline", "under-min-isr"]));
 
         await _admin.SetCordonedAsync(_old[0], true);
         await _admin.UnregisterBrokerAsync(_old[0]);

@@ -5,7 +5,8 @@ namespace FastLog.Simulation.Scenarios;
 /// <summary>A broker that is down keeps a mirror from being promoted, but not from copying the rest.</summary>
 public sealed class MirrorOutageTests
 {
-    private static readonly BrokerPlan Pair = Plans.Brokers(2) with { ReplicasCount = 1 };
+    private static readonly BrokerPlan Pair =
+        Plans.Brokers(2) with { ReplicasCount = 1, Properties = "offsets.topic.replication.factor=1" };
 
     [Theory]
     [InlineData("at the source")]
