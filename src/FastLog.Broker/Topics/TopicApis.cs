@@ -41,7 +41,8 @@ internal static class TopicApis
                 new CreateTopicsHandler(active.Node.Controller, active.Node.LiveConfig, active.Time),
                 strictVersionMin: 6),
             first: service => service is ClientService broker
-                ? new ForwardingHandler<CreateTopicsRequest, CreateTopicsResponse>(new TopicSizeGate(broker).AskAsync)
+                ? new ForwardingHandler<CreateTopicsRequest, CreateTopicsResponse>(
+                    new TopicSizeGate(broker.Controller, broker.View, broker.Config).AskAsync)
                 : null),
         Api.Forwarded(
             ApiKey.DeleteTopics,

@@ -1,5 +1,5 @@
 using FastLog.Broker.Authorization;
-using FastLog.Broker.Listeners;
+using FastLog.Broker.Forwarding;
 using FastLog.Broker.Requests;
 using FastLog.Configs;
 using FastLog.Protocol;
@@ -10,7 +10,7 @@ namespace FastLog.Broker.Topics;
 
 /// <summary>Stands before the controller for CreateTopics, and refuses topics whose largest batches this broker could
 /// not take. The controller cannot tell, since it may have far less memory than a broker needs.</summary>
-internal sealed class TopicSizeGate(ClientService broker)
+internal sealed class TopicSizeGate(ActiveController controller, IBrokerView broker, BrokerConfig config)
 {
     public async ValueTask<IResponse> AskAsync(RequestContext context, IRequest request)
     {
@@ -21,7 +21,7 @@ internal sealed class TopicSizeGate(ClientService broker)
         topics.RemoveAll(topic => names.Contains(topic.Name));
         var response = refused.Count > 0 && topics.Count == 0
             ? new CreateTopicsResponse()
-            : (CreateTopicsResponse)await broker.Controller.AskAsync(context, request).ConfigureAwait(false);
+            : (CreateTopicsResponse)await controller.AskAsync(context, request).ConfigureAwait(false);
         foreach (var (name, reason) in refused)
         {
             var entry = response.Topics.Add();
@@ -35,10 +35,10 @@ internal sealed class TopicSizeGate(ClientService broker)
     // The controller tells those who lack the right, and those whose topic exists: programs create theirs at each
     // start.
     private string? WhyRefused(RequestContext context, CreateTopicsRequest.CreatableTopic topic) =>
-        topic.Configs.Select(one => MemoryDefaults.WhyBatchesDoNotFit(broker.Config, one.Name, one.Value))
+        topic.Configs.Select(one => MemoryDefaults.WhyBatchesDoNotFit(config, one.Name, one.Value))
             .FirstOrDefault(why => why is not null) is { } reason
         && context.Header.ClientId != MemoryDefaults.RestoreClientId
-        && broker.Node.Image.FindTopic(topic.Name) is null
+        && broker.Image.FindTopic(topic.Name) is null
         && context.Check(AclResourceType.Topic, topic.Name) == ErrorCode.None
             ? reason
             : null;

@@ -1,0 +1,135 @@
+namespace FastLog.Network.Tests;
+
+/// <content>Requests that arrive slowly, or stand still.</content>
+public sealed partial class MemoryBoundTests
+{
+    [Fact]
+    public async Task Who_does_not_finish_his_request_is_closed_only_when_another_waits()
+    {
+        var time = new ManualClock();
+        await using var host = new TestHost(Options with { QueuedBytesMax = 1_000 }, time);
+        host.Processor.OnRequest = AnswerShortly;
+        var frame = TestPeer.NumberedFrame(1, FrameBytes);
+        var (oldest, oldestConnection) = await SendAllButTheEndAsync(host, frame);
+        var (newest, newestConnection) = await SendAllButTheEndAsync(host, frame);
+        time.Advance(60_000);
+        Assert.False(oldestConnection.IsClosed || newestConnection.IsClosed);
+
+        var (peer, connection) = await host.ConnectServedAsync();
+        var sending = peer.SendAsync(frame);
+        await Until.True(() => connection.Queue.IsWaitingForOthers, "the third request waits");
+        time.Advance(4_000);
+        Assert.False(oldestConnection.IsClosed || newestConnection.IsClosed);
+        time.Advance(2_000);
+
+        await sending;
+        Assert.Equal([1], await peer.ReadFrameAsync());
+        Assert.True(oldestConnection.IsClosed && newestConnection.IsClosed);
+        Assert.All(host.Log.Lines, line => Assert.Contains("did not finish its", line, StringComparison.Ordinal));
+        Array.ForEach([oldest, newest, peer], one => one.Dispose());
+    }
+
+    [Fact]
+    public async Task The_oldest_request_may_stand_still_for_five_seconds_while_others_wait()
+    {
+        var time = new ManualClock();
+        await using var host = new TestHost(Options with { QueuedBytesMax = 1_000 }, time);
+        host.Processor.OnRequest = host.Processor.HoldShort;
+        var frame = TestPeer.NumberedFrame(1, FrameBytes);
+        var (oldest, connection) = await SendAllButTheEndAsync(host, frame);
+        var others = await BeginManyAsync(host, frame, count: 5);
+
+        time.Advance(4_000);
+        Assert.False(connection.IsClosed);
+        time.Advance(2_000);
+
+        Assert.True(connection.IsClosed);
+        Array.ForEach([oldest, .. others], one => one.Dispose());
+    }
+
+    [Fact]
+    public async Task Slow_senders_of_long_requests_do_not_delay_a_shorter_one()
+    {
+        await using var host = new TestHost(Options with { QueuedBytesMax = 1_000 }, new ManualClock());
+        host.Processor.OnRequest = AnswerShortly;
+        var slow = await BeginManyAsync(host, TestPeer.NumberedFrame(1, FrameBytes), count: 20);
+
+        using var peer = host.Connect();
+        await peer.SendAsync(TestPeer.NumberedFrame(2, 200_000));
+
+        Assert.Equal([1], await peer.ReadFrameAsync());
+        Assert.Empty(host.Log.Lines);
+        Array.ForEach(slow, one => one.Dispose());
+    }
+
+    [Fact]
+    public async Task A_newcomer_waits_for_one_slow_sender_of_its_size_and_not_for_all()
+    {
+        var time = new ManualClock();
+        await using var host = new TestHost(Options with { QueuedBytesMax = 1_000 }, time);
+        host.Processor.OnRequest = AnswerShortly;
+        var frame = TestPeer.NumberedFrame(1, FrameBytes);
+        var slow = await BeginManyAsync(host, frame, count: 20);
+        var (peer, connection) = await host.ConnectServedAsync();
+        var sending = peer.SendAsync(frame);
+        await Until.True(() => connection.Queue.IsWaitingForOthers, "the newcomer waits");
+
+        time.Advance(3_000);
+
+        await sending;
+        Assert.Equal([1], await peer.ReadFrameAsync());
+        Assert.Empty(host.Log.Lines);
+        Array.ForEach([peer, .. slow], one => one.Dispose());
+    }
+
+    [Theory]
+    [InlineData(60_000, 5_000)]
+    [InlineData(FrameBytes, 300_000)]
+    public async Task Steady_senders_are_not_closed_however_long_others_wait(int frameBytes, int bytesPerSecond)
+    {
+        var time = new ManualClock();
+        await using var host = new TestHost(Options with { QueuedBytesMax = 1_000, BufferBytesMax = 0 }, time);
+        host.Processor.OnRequest = AnswerShortly;
+        var frame = TestPeer.NumberedFrame(1, frameBytes);
+        var peers = await BeginManyAsync(host, frame, count: 3);
+        var connections = host.Processor.Seen.ToArray();
+
+        // The second has gone ahead of the third. It gives way, unless it holds too much by then.
+        var sentBytes = 1_000;
+        for (var second = 0; second < 9; second++, sentBytes += bytesPerSecond)
+        {
+            for (var i = 0; i < peers.Length; i++)
+            {
+                _ = peers[i].SendAsync(frame.AsMemory(sentBytes, bytesPerSecond));
+                var (connection, expected) = (connections[i], sentBytes + bytesPerSecond);
+                await Until.True(
+                    () => connection.BytesReceived == expected || connection.Queue.IsWaitingForOthers, "it is read");
+            }
+
+            time.Advance(1_000);
+        }
+
+        await Task.WhenAll(peers.Select(async peer =>
+        {
+            await peer.SendAsync(frame.AsMemory(sentBytes));
+            Assert.Equal([1], await peer.ReadFrameAsync());
+        }));
+        Assert.Empty(host.Log.Lines);
+        Array.ForEach(peers, one => one.Dispose());
+    }
+
+    [Fact]
+    public void Only_one_of_the_largest_requests_exceeds_the_bound()
+    {
+        var budget = new ArrivalBudget(bytesMax: 100, requestBytesMax: 100_000);
+
+        Assert.Equal((1, 2), (CountGranted(sizeBytes: 100_000), CountGranted(sizeBytes: 20_000)));
+
+        int CountGranted(int sizeBytes) => Enumerable.Range(0, 5).Count(_ =>
+        {
+            var claim = new ArrivalBudget.Claim(() => { });
+            budget.Open(claim, sizeBytes, isOfNode: false);
+            return budget.TryReserve(claim, arrivedBytes: 0, sizeBytes);
+        });
+    }
+}
