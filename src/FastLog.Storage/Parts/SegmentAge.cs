@@ -2,7 +2,7 @@ using FastLog.Records;
 
 namespace FastLog.Storage;
 
-/// <summary>Tells how old a segment is, for compaction, and for retention on the disk and in the object store.</summary>
+/// <summary>Tells how old a segment is, for compaction and for retention, on the disk and in the store.</summary>
 internal static class SegmentAge
 {
     // Records without timestamps age from the last time that the file was written. A segment without records is as
