@@ -39,7 +39,9 @@ public sealed class GroupTable
         }
     }
 
-    /// <summary>Whether a group exists, or the turn's client may make it.</summary>
+    /// <summary>Whether a group exists, or the turn's client may make it. A new one also pays for the table of its
+    /// first topic's offsets, which no commit asks room for.</summary>
     internal bool HasRoomFor(Turn turn, string id) =>
-        _groups.ContainsKey(id) || turn.TryKeep(StateKind.Groups, id, StateCosts.OfGroup(id));
+        _groups.ContainsKey(id)
+        || turn.TryKeep(StateKind.Groups, id, StateCosts.OfGroup(id) + StateCosts.OfOffsetsTopic(""));
 }
