@@ -57,7 +57,8 @@ internal static class ShareGroupKeys
         IntKey("share.coordinator.state.topic.compression.codec", "0", Between(0, 4), High, ReadOnly,
             "Codec id of the share state topic.").Used(),
         ShortKey("share.coordinator.state.topic.min.isr", "2", AtLeast(1), High, ReadOnly,
-            "In-sync replicas that a write to the share state topic needs. The default holds from three replicas on.").Used(),
+            "In-sync replicas that a write to the share state topic needs. "
+            + "The default holds from three replicas on.").Used(),
         IntKey("share.coordinator.state.topic.num.partitions", "50", AtLeast(1), High, ReadOnly,
             "Partitions of the share state topic.").Used(),
         IntKey("share.coordinator.state.topic.prune.interval.ms", "300000", AtLeast(1), Internal, ReadOnly,

@@ -17,7 +17,8 @@ internal static class TopicKeys
         IntKey("num.partitions", "1", AtLeast(1), Medium, ReadOnly,
             "Default number of partitions for new topics.").Used(),
         IntKey("default.replication.factor", "3", Between(1, 32767), Medium, ReadOnly,
-            "Replication factor of new topics. If it is not set, a cluster with fewer brokers keeps fewer replicas.").Used(),
+            "Replication factor of new topics. "
+            + "If it is not set, a cluster with fewer brokers keeps fewer replicas.").Used(),
         IntKey("min.insync.replicas", "1", AtLeast(1), High, ClusterWide,
             "In-sync replicas that a write with acks=all needs. If it is not set, a new topic with three or more "
             + "replicas gets 2 as its own config.").Used(),

@@ -23,7 +23,8 @@ internal static class TransactionKeys
         IntKey("transaction.state.log.load.buffer.size", "5242880", AtLeast(1), High, ReadOnly,
             "Bytes read at once when transaction state is loaded.").Used(),
         IntKey("transaction.state.log.min.isr", "2", AtLeast(1), High, ReadOnly,
-            "In-sync replicas that a write to __transaction_state needs. The default holds from three replicas on.").Used(),
+            "In-sync replicas that a write to __transaction_state needs. "
+            + "The default holds from three replicas on.").Used(),
         IntKey("transaction.state.log.num.partitions", "50", AtLeast(1), High, ReadOnly,
             "Partitions of __transaction_state.").Used(),
         ShortKey("transaction.state.log.replication.factor", "3", AtLeast(1), High, ReadOnly,

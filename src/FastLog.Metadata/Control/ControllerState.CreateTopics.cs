@@ -50,7 +50,8 @@ public sealed partial class ControllerState
             var refusal = duplicates.Contains(topic.Name)
                 ? new Refusal(ErrorCode.InvalidRequest, "Duplicate topic name.")
                 : CheckFormed(image, topic, defaults, expectedBrokersCount)
-                    ?? TryMake(image, topic, names, directories, defaults, mayChange, ref partitionsLeft, records, out made);
+                    ?? TryMake(
+                        image, topic, names, directories, defaults, mayChange, ref partitionsLeft, records, out made);
             results.Add(refusal is null
                 ? made!
                 : new CreateTopicResult { Name = topic.Name, Error = refusal.Error, Message = refusal.Message });

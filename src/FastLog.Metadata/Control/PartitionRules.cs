@@ -8,7 +8,7 @@ namespace FastLog.Metadata.Control;
 /// <summary>What the configuration and the features say about the elections of one topic.</summary>
 internal sealed class PartitionRules
 {
-    public const string MinIsrName = "min.insync.replicas";
+    public const string MinIsrName = ReplicaKeys.Minimum;
 
     private const string BrokerFlushName = "log.flush.interval.messages";
 

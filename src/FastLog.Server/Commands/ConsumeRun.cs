@@ -294,7 +294,8 @@ internal sealed class ConsumeRun(ConsumerOptions options)
         var ends = await survey.AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
         var firsts = await survey.AskAsync(StartPosition.Earliest, cancellationToken).ConfigureAwait(false);
         var highestEnd = ends.Values.DefaultIfEmpty().Max();
-        if (new[] { From.Offset, Until?.Offset }.FirstOrDefault(one => one > highestEnd && LooksLikeTime(one)) is { } ms)
+        long?[] given = [From.Offset, Until?.Offset];
+        if (given.FirstOrDefault(one => one > highestEnd && LooksLikeTime(one)) is { } ms)
         {
             throw new FormatException($"offset {ms} is beyond the end of every partition; for a time, write s@{ms}");
         }

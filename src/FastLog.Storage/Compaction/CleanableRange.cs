@@ -6,7 +6,7 @@ namespace FastLog.Storage;
 /// <param name="SizeInBytes">Its log file's size.</param>
 /// <param name="IndexBytes">The size of the larger one of its two indexes.</param>
 /// <param name="MaxTimestampMs">Its records' largest timestamp, -1 for none.</param>
-/// <param name="FirstTimestampMs">Its first batch's timestamp, or the time of its append if earlier; -1 if not known.</param>
+/// <param name="FirstTimestampMs">Its first batch's timestamp, or its append's time if earlier; -1 if unknown.</param>
 internal readonly record struct SegmentSummary(
     long BaseOffset, long NextOffset, int SizeInBytes, long IndexBytes, long MaxTimestampMs, long FirstTimestampMs);
 
