@@ -153,17 +153,6 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
     public IReadOnlyList<(string Name, IPEndPoint EndPoint)> EndPoints =>
         [.. _clients?.Listener.EndPoints ?? [], .. _controllers?.EndPoints ?? []];
 
-    /// <summary>Starts a node; when this returns it serves.</summary>
-    /// <exception cref="ConfigException">The configuration cannot be used.</exception>
-    /// <exception cref="IOException">A log directory or a listener's address cannot be taken.</exception>
-    public static Task<BrokerServer> StartAsync(
-        BrokerConfig config,
-        IFileSystem files,
-        ILoggerFactory loggers,
-        TimeProvider time,
-        CancellationToken cancellationToken) =>
-        StartAsync(config, files, loggers, time, heapBytes: null, cancellationToken);
-
     /// <summary>
     /// Makes the node's instruments, once; until then no clock is read for them. They end with the node. Not done by the
     /// start, which has no time for it.
@@ -237,8 +226,11 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
         await DisposeAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Starts a node that keeps the state of clients within a heap of that size, if one is given.</summary>
-    internal static async Task<BrokerServer> StartAsync(
+    /// <summary>Starts a node; when this returns it serves. It keeps the state of clients within a heap of the given
+    /// size, if there is one.</summary>
+    /// <exception cref="ConfigException">The configuration cannot be used.</exception>
+    /// <exception cref="IOException">A log directory or a listener's address cannot be taken.</exception>
+    public static async Task<BrokerServer> StartAsync(
         BrokerConfig config,
         IFileSystem files,
         ILoggerFactory loggers,

@@ -234,15 +234,6 @@ public sealed partial record BrokerConfig
         return BrokerConfigReader.Read(Values.WithGiven(given.Values), MachineHostName);
     }
 
-    /// <summary>The configuration given at start with other values set at run time, all of it checked
-    /// together.</summary>
-    /// <param name="forAllBrokers">Values of the broker resource with the empty name.</param>
-    /// <param name="forThisBroker">Values of the resource with this broker's id; they are stronger.</param>
-    /// <exception cref="ConfigException">A value cannot be used, alone or with the others.</exception>
-    public BrokerConfig WithDynamic(
-        IReadOnlyDictionary<string, string> forAllBrokers, IReadOnlyDictionary<string, string> forThisBroker) =>
-        With(Values.WithDynamic(forAllBrokers, forThisBroker));
-
     /// <summary>The configuration of the same machine with other values.</summary>
     /// <exception cref="ConfigException">A value cannot be used with the others.</exception>
     internal BrokerConfig With(BrokerConfigValues values) => BrokerConfigReader.Read(values, MachineHostName);

@@ -94,14 +94,6 @@ public sealed class BrokerConfigValues
         return new BrokerConfigValues(None, None, Checked(named)) { Origins = sources, Written = named };
     }
 
-    /// <summary>The same values given at start, with other values set at run time.</summary>
-    /// <param name="forAllBrokers">Values of the resource with the empty name.</param>
-    /// <param name="forThisBroker">Values of the resource with this broker's id.</param>
-    /// <exception cref="ConfigException">A value is of another type, or not allowed.</exception>
-    public BrokerConfigValues WithDynamic(
-        IReadOnlyDictionary<string, string> forAllBrokers, IReadOnlyDictionary<string, string> forThisBroker) =>
-        WithStored(forAllBrokers, forThisBroker, []);
-
     /// <summary>The same values, with other defaults for some keys.</summary>
     public BrokerConfigValues WithDefaults(IReadOnlyDictionary<string, string> defaults) =>
         new(_layers[0].Values, _layers[1].Values, _layers[^1].Values)

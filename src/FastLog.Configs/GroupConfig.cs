@@ -39,11 +39,6 @@ public static class GroupConfig
     public static ConfigCatalog Catalog { get; } =
         new([.. GroupLevelKeys.All, .. StreamsGroupKeys.OfGroup, .. AssignmentKeys.OfGroup]);
 
-    /// <summary>Decides whether a group may have a set of own values.</summary>
-    /// <returns>Null when it may, otherwise the reason to send with INVALID_CONFIG.</returns>
-    public static string? Validate(BrokerConfigValues broker, IReadOnlyDictionary<string, string> overrides) =>
-        WhyNotChanged(broker, new Dictionary<string, string>(), overrides);
-
     /// <summary>What a group is told. A stored value that the broker's bounds no longer allow counts as the nearest
     /// one.</summary>
     public static GroupSettings SettingsOf(BrokerConfigValues broker, IReadOnlyDictionary<string, string> overrides) =>

@@ -54,14 +54,15 @@ public sealed class ServerProperties
         }
     }
 
-    /// <summary>Reads a properties file: UTF-8, or UTF-16 with a byte-order mark; other bytes as Latin-1.</summary>
+    /// <summary>Reads a properties file: UTF-8, or the encoding that its byte-order mark names.</summary>
     /// <exception cref="ConfigException">The file cannot be read, is too large or malformed.</exception>
     public static ServerProperties ReadFile(string path)
     {
         try
         {
-            var pairs = PropertiesFile.Read(path, out var warning);
-            return From(pairs, warning is null ? [] : [warning]);
+            var pairs = PropertiesFile.Read(path);
+            return From(
+                pairs, pairs.Count > 0 ? [] : [$"{Quoted.Plain(path)}: it has no keys, so the defaults apply"]);
         }
         catch (FormatException e)
         {

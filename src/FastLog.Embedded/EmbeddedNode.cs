@@ -60,7 +60,8 @@ public sealed class EmbeddedNode
         {
             ObjectDisposedException.ThrowIf(_ended.IsCancellationRequested, typeof(EmbeddedBroker));
             using var giveUp = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _ended);
-            _server ??= await BrokerServer.StartAsync(_config, _files, _loggers, TimeProvider.System, giveUp.Token)
+            _server ??= await BrokerServer
+                .StartAsync(_config, _files, _loggers, TimeProvider.System, heapBytes: null, giveUp.Token)
                 .ConfigureAwait(false);
             _server.Node.MirrorRefusal =
                 "An embedded broker can only be the source of a mirror, not its destination. "

@@ -162,7 +162,7 @@ internal sealed class BackgroundConsole : IAsyncDisposable
             _ = node.IsOff ? null : server.History?.RunAsync(_log, _stop.Token);
             var catalog = CatalogOf(server, tables);
             return await HttpConsole
-                .StartWithCatalogAsync(sockets, metrics, _log, catalog, GuardOf(server), node, ProbesOf(metrics))
+                .StartAsync(sockets, metrics, _log, catalog, GuardOf(server), node, ProbesOf(metrics))
                 .ConfigureAwait(false);
         }
         catch (OperationCanceledException)

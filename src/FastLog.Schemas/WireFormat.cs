@@ -47,10 +47,10 @@ public static class WireFormat
     /// <summary>What follows Avro's length, if the bytes start with the length of the rest; else all of them.</summary>
     public static ReadOnlyMemory<byte> WithoutLength(ReadOnlyMemory<byte> bytes)
     {
-        var reader = new ByteReader(bytes);
+        var reader = new WireReader(bytes.Span);
         return bytes.Span.IndexOfAnyInRange((byte)0, (byte)0x7F) is >= 0 and < 5
             && reader.Zigzag() == reader.Rest.Length
-            ? reader.Rest
+            ? bytes[reader.Position..]
             : bytes;
     }
 
@@ -78,7 +78,7 @@ public static class WireFormat
     /// <exception cref="SchemaException">The body does not start with indexes.</exception>
     public static (int[] Indexes, ReadOnlyMemory<byte> Message) SplitMessageIndexes(ReadOnlyMemory<byte> body)
     {
-        var reader = new ByteReader(body);
+        var reader = new WireReader(body.Span);
         var count = reader.Zigzag();
         if (count is < 0 or > SchemaLimits.NestingMax)
         {
@@ -91,6 +91,6 @@ public static class WireFormat
             indexes[i] = int.CreateSaturating(reader.Zigzag());
         }
 
-        return (indexes, reader.Rest);
+        return (indexes, body[reader.Position..]);
     }
 }

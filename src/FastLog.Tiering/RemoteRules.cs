@@ -20,7 +20,7 @@ public enum UploadFate
 }
 
 /// <summary>What follows from a partition's two tiers. Pure.</summary>
-public static partial class RemoteRules
+public static class RemoteRules
 {
     /// <summary>The first offset that either tier has.</summary>
     public static long StartOffset(RemoteLog remote, long localStartOffset) =>

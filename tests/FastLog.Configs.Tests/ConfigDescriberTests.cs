@@ -56,8 +56,8 @@ public sealed class ConfigDescriberTests
     [Fact]
     public void All_places_stand_in_the_order_of_their_strength()
     {
-        BrokerConfigValues broker = Broker.WithDynamic(
-            new Dictionary<string, string>(), new Dictionary<string, string> { ["log.cleanup.policy"] = "delete" });
+        BrokerConfigValues broker = Broker.WithStored(
+            new Dictionary<string, string>(), new Dictionary<string, string> { ["log.cleanup.policy"] = "delete" }, []);
         AssertEntry(
             Topic("cleanup.policy", broker, ("cleanup.policy", "delete")), "delete", ConfigSource.Topic,
             new ConfigSynonym("cleanup.policy", "delete", ConfigSource.Topic),
@@ -111,9 +111,10 @@ public sealed class ConfigDescriberTests
     [Fact]
     public void The_broker_without_a_name_tells_only_what_is_set_for_all()
     {
-        BrokerConfigValues values = Broker.WithDynamic(
+        BrokerConfigValues values = Broker.WithStored(
             forAllBrokers: new Dictionary<string, string> { ["log.segment.bytes"] = "20" },
-            forThisBroker: new Dictionary<string, string> { ["log.segment.bytes"] = "30", ["num.io.threads"] = "2" });
+            forThisBroker: new Dictionary<string, string> { ["log.segment.bytes"] = "30", ["num.io.threads"] = "2" },
+            []);
         ConfigEntry entry = Assert.Single(ConfigDescriber.DescribeAllBrokers(values, null));
         AssertEntry(
             entry, "20", ConfigSource.DynamicDefaultBroker,

@@ -3,6 +3,8 @@ namespace FastLog.Configs.Tests;
 /// <summary>The group coordinator's keys.</summary>
 public sealed class GroupKeysTests
 {
+    private static readonly Dictionary<string, string> None = [];
+
     [Fact]
     public void Defaults_are_kafkas()
     {
@@ -74,7 +76,7 @@ public sealed class GroupKeysTests
             Validate("consumer.session.timeout.ms", "5000"));
 
         string? Validate(string name, string value) =>
-            GroupConfig.Validate(broker, new Dictionary<string, string> { [name] = value });
+            GroupConfig.WhyNotChanged(broker, None, new Dictionary<string, string> { [name] = value });
     }
 
     [Fact]
@@ -83,10 +85,10 @@ public sealed class GroupKeysTests
         var own = new Dictionary<string, string> { ["streams.num.standby.replicas"] = "2" };
         var strict = Parse("group.streams.max.standby.replicas=1").Values;
 
-        Assert.Null(GroupConfig.Validate(Parse().Values, own));
+        Assert.Null(GroupConfig.WhyNotChanged(Parse().Values, None, own));
         Assert.Equal(
             "streams.num.standby.replicas must be less than or equal to group.streams.max.standby.replicas",
-            GroupConfig.Validate(strict, own));
+            GroupConfig.WhyNotChanged(strict, None, own));
         Assert.Equal(new StreamsGroupSettings(45_000, 5_000, 1, 3_000), GroupConfig.StreamsSettingsOf(strict, own));
     }
 

@@ -41,7 +41,8 @@ public sealed class MemoryDefaultsTests
     public void A_small_container_gets_small_defaults_that_outlast_changes_at_run_time()
     {
         var none = new Dictionary<string, string>();
-        var config = Fit(256, "log.dirs=/a,/b").WithGiven(Parse("")).WithDynamic(none, none);
+        var given = Fit(256, "log.dirs=/a,/b").WithGiven(Parse(""));
+        var config = given.With(given.Values.WithStored(none, none, []));
 
         Assert.Equal((16 * MiB, 8_454_144), (config.QueuedRequestBytesMax, config.SocketRequestBytesMax));
         Assert.Equal((16 * MiB, 2 * MiB), (config.Cleaner.DedupeBufferBytes, (long)config.IndexCacheBytes));

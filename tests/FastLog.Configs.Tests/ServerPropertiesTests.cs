@@ -85,6 +85,7 @@ public sealed class ServerPropertiesTests
     [InlineData("utf-8", "EFBBBF")]
     [InlineData("utf-16", "FFFE")]
     [InlineData("utf-16BE", "FEFF")]
+    [InlineData("utf-32", "FFFE0000")]
     public void A_file_is_read_in_the_encoding_that_it_shows(string encoding, string mark)
     {
         byte[] text = Encoding.GetEncoding(encoding).GetBytes("node.id=7\r\nlog.dirs=/data/gr\u00f6\u00dfe\u4e2d\r\n");
@@ -97,21 +98,22 @@ public sealed class ServerPropertiesTests
     }
 
     [Fact]
-    public void Bytes_that_are_not_utf8_are_read_as_latin1_with_a_warning_that_names_the_line()
+    public void A_comment_may_have_bytes_that_are_not_utf8()
     {
-        // The last line is UTF-8, as when two editors have been at the file.
-        ServerProperties properties = Read(
-        [
-            .. Encoding.Latin1.GetBytes("node.id=7\nlog.dirs=/data/gr\u00f6\u00dfe\n"),
-            .. Encoding.UTF8.GetBytes("broker.rack=z\u00fcrich"),
-        ]);
+        var properties = Read([.. Encoding.Latin1.GetBytes("# gr\u00f6\u00dfe\n"), .. "broker.rack=z\u00fcrich"u8]);
 
-        Assert.Equal("/data/gr\u00f6\u00dfe", properties.Values["log.dirs"]);
         Assert.Equal("z\u00fcrich", properties.Values["broker.rack"]);
-        string warning = Assert.Single(BrokerConfig.Parse(properties.With(["num.partitions=2"]), "box").Warnings);
-        Assert.EndsWith(
-            ": line 2 has bytes that are not UTF-8; they are read as Latin-1, as Java reads them", warning, StringComparison.Ordinal);
+        Assert.Empty(properties.Warnings);
     }
+
+    [Theory]
+    [InlineData("node.id=7\r\nlog.dirs=/data/gr\u00f6\u00dfe\r\n")]
+    [InlineData("node.id=7\nl\u00f6g.dirs=/data\n")]
+    [InlineData("log.dirs=/data,\\\n  /gr\u00f6\u00dfe")]
+    public void A_key_or_value_with_bytes_that_are_not_utf8_is_refused_with_its_line(string text) => Assert.Contains(
+        ": line 2: a byte that is not UTF-8 (save the file as UTF-8",
+        Assert.Throws<ConfigException>(() => Read(Encoding.Latin1.GetBytes(text))).Message,
+        StringComparison.Ordinal);
 
     [Theory]
     [InlineData("")]
@@ -125,7 +127,6 @@ public sealed class ServerPropertiesTests
     [Theory]
     [InlineData("utf-16", "")]
     [InlineData("utf-16BE", "")]
-    [InlineData("utf-32", "FFFE0000")]
     public void A_file_whose_encoding_cannot_be_told_is_refused(string encoding, string mark)
     {
         byte[] text = Encoding.GetEncoding(encoding).GetBytes("node.id=7\n");

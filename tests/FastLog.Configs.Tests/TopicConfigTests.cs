@@ -58,9 +58,10 @@ public sealed class TopicConfigTests
     {
         BrokerConfigValues values = BrokerConfigValues
             .FromStatic(new Dictionary<string, string> { ["log.retention.hours"] = "1" })
-            .WithDynamic(
+            .WithStored(
                 forAllBrokers: new Dictionary<string, string> { ["log.retention.ms"] = "20", ["message.max.bytes"] = "2" },
-                forThisBroker: new Dictionary<string, string> { ["message.max.bytes"] = "3" });
+                forThisBroker: new Dictionary<string, string> { ["message.max.bytes"] = "3" },
+                []);
         TopicSettings settings = new TopicConfig(values, new Dictionary<string, string>()).Settings;
         Assert.Equal(20, settings.RetentionMs);
         Assert.Equal(3, settings.MessageBytesMax);

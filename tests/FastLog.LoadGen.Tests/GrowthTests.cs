@@ -23,7 +23,7 @@ public sealed class GrowthTests : IDisposable
     [InlineData("log", "10")]
     public async Task A_dimension_prints_its_table_and_leaves_nothing_behind(string dimension, string size)
     {
-        var (exitCode, output, errors) = await RunAsync(dimension, "--scale", "0.001");
+        var (exitCode, output, errors) = await RunAsync(dimension, "--records-scale", "0.001");
         Assert.True(exitCode == 0, errors);
         Assert.Contains($"{dimension}: N is {size}.", output, StringComparison.Ordinal);
         Assert.All(["create", "metadata", "produce", "fetch", "delete"], step =>
@@ -39,7 +39,7 @@ public sealed class GrowthTests : IDisposable
 
     [Theory]
     [InlineData("colours")]
-    [InlineData("--scale", "0")]
+    [InlineData("--records-scale", "0")]
     public async Task A_mistake_on_the_command_line_is_told(params string[] arguments)
     {
         var (exitCode, _, errors) = await RunAsync(arguments);
@@ -52,7 +52,7 @@ public sealed class GrowthTests : IDisposable
         var server = Environment.GetEnvironmentVariable("FASTLOG_SERVER") ?? $"{AppContext.BaseDirectory}fastlog";
         ProcessStartInfo start = new(
             Path.Combine(AppContext.BaseDirectory, "FastLog.LoadGen"),
-            ["growth", "--no-report", .. arguments, "--fastlog", server, "--dir", _folder.FullName])
+            ["growth", "--no-report", .. arguments, "--server", server, "--data-dir", _folder.FullName])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

@@ -45,7 +45,7 @@ public sealed class OptionTests
     [InlineData("paced --cap 9 --runs 2 --lead-seconds 0 --behind-seconds 2 --warmup-seconds 0 --override a=b")]
     [InlineData("effects --scenario cores --memory-dir /m --records-scale 0.5 --data-dir /d --server s")]
     [InlineData("tiered --move-gigabytes 1 --minio m")]
-    [InlineData("growth topics log --scale 0.1 --dir /d --fastlog s")]
+    [InlineData("growth topics log --records-scale 0.1 --data-dir /d --server s")]
     public void Released_command_lines_are_taken(string line) => Assert.NotEmpty(Read(line).Scenarios);
 
     [Fact]

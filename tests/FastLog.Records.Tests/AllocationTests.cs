@@ -36,10 +36,9 @@ public class AllocationTests
     }
 
     [Theory]
-    [InlineData(CompressionType.Snappy)]
     [InlineData(CompressionType.Lz4)]
     [InlineData(CompressionType.Zstd)]
-    public void Validating_compressed_batches_allocates_nothing_but_for_gzip(CompressionType codec)
+    public void Validating_compressed_batches_allocates_nothing_but_for_gzip_and_snappy(CompressionType codec)
     {
         (byte[] batch, RecordBatchHeader header) = Batch(codec);
         ReadOnlySequence<byte> whole = new(batch);
@@ -53,7 +52,6 @@ public class AllocationTests
 
     [Theory]
     [InlineData(CompressionType.None)]
-    [InlineData(CompressionType.Snappy)]
     [InlineData(CompressionType.Lz4)]
     [InlineData(CompressionType.Zstd)]
     public void Walking_records_and_headers_allocates_nothing(CompressionType codec)
@@ -77,7 +75,6 @@ public class AllocationTests
 
     [Theory]
     [InlineData(CompressionType.None)]
-    [InlineData(CompressionType.Snappy)]
     [InlineData(CompressionType.Lz4)]
     [InlineData(CompressionType.Zstd)]
     public void Building_allocates_nothing(CompressionType codec)
@@ -95,5 +92,24 @@ public class AllocationTests
 
             builder.Build();
         }));
+    }
+
+    [Fact]
+    public void Snappy_allocates_one_small_object_for_a_block()
+    {
+        var codec = CompressionCodecs.For(CompressionType.Snappy);
+        var plain = new Random(1).PackableBytes(30_000);
+        using PooledBufferWriter packed = new(), unpacked = new();
+
+        var bytes = Allocations.OfSteadyState(() =>
+        {
+            packed.Clear();
+            unpacked.Clear();
+            codec.Compress(plain, packed);
+            codec.Decompress(packed.WrittenSpan, unpacked, plain.Length);
+        });
+
+        // That is for 100 rounds of packing and unpacking.
+        Assert.InRange(bytes, 0, 100 * 2 * 128);
     }
 }

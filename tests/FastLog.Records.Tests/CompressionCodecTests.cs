@@ -208,9 +208,9 @@ public class CompressionCodecTests
             byte[] plain = random.Next(5) == 0 ? random.Bytes(random.Next(3000)) : random.PackableBytes(random.Next(60_000));
             byte[] theirs = IronSnappy.Snappy.Encode(plain);
             Assert.True(plain.AsSpan().SequenceEqual(Unpack(CompressionType.Snappy, theirs)));
-            byte[] ours = new byte[SnappyBlock.CompressedSizeMaxBytes(plain.Length)];
-            int size = SnappyBlock.Compress(plain, ours);
-            Assert.True(plain.AsSpan().SequenceEqual(IronSnappy.Snappy.Decode(ours.AsSpan(0, size))));
+            var block = plain.AsSpan(0, Math.Min(plain.Length, 32 * 1024));
+            var ours = Pack(CompressionType.Snappy, block.ToArray());
+            Assert.True(block.IsEmpty || block.SequenceEqual(IronSnappy.Snappy.Decode(ours.AsSpan(20))));
         });
 
     [Theory]

@@ -97,6 +97,9 @@ function* textsOf({ name, version, folder }, mitTerms) {
     const holder = field("copyright") ?? field("authors");
     if (licence === "MIT") {
       yield `MIT License\n\n${/^(copyright|©)/i.test(holder) ? "" : "Copyright (c) "}${holder}\n\n${mitTerms}`;
+    } else if (licence === "BSD-3-Clause") {
+      yield `${holder}, under these terms, with those holders for the University:\n\n`
+        + read("/usr/share/common-licenses/BSD");
     } else if (licence === "Apache-2.0" || licence === "CC0-1.0") {
       yield `By ${field("authors")}. ${holder}\n\n${read("/usr/share/common-licenses", licence)}`;
     } else {

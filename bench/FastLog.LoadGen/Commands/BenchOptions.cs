@@ -116,7 +116,7 @@ internal sealed class BenchOptions
         Require(extent.RunsCount is > 0 and <= 1000, "--runs must be 1 to 1000");
         Require(extent.RunSeconds is null or > 0, "--seconds must be at least 1");
         Require(extent.RecordsScale > 0 && extent.RecordsScale <= scaleMax,
-            $"--records-scale (--scale) must be above 0 and at most {scaleMax}");
+            $"--records-scale must be above 0 and at most {scaleMax}");
         Require(warmup is null || (warmup > 0 && extent.IsThorough),
             "--warmup-seconds-max must be at least 1, and needs --publish, --headline or a full --applications");
         Require(name is not "" && name?.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '-') != false,
@@ -201,7 +201,7 @@ internal sealed class BenchOptions
         Add<int?>("--runs N", $"Runs of each case, in turns; figures are medians. Default: {_suites[0].RunsCount}.",
             one => one.Load.Type != LoadType.Trickle);
         Add<double?>("--records-scale FACTOR", "Multiplies sizes and durations. Default: 1, or 0.15 with --quick.",
-            one => !IsPaced(one)).Aliases.Add("--scale");
+            one => !IsPaced(one));
         Add<int?>("--seconds N", "How long a timed load is measured. Default: 60, or 10 with --versus alone.",
             one => one.Load.IsTimed || IsPaced(one));
         Add<int?>("--warmup-seconds-max N", "With --publish, --headline or --applications: end each broker's warm-up "
@@ -224,14 +224,12 @@ internal sealed class BenchOptions
 
     private void AddBrokers()
     {
-        Add("--server PROGRAM", "The executable of the broker.", usual: "artifacts/bench/server/fastlog")
-            .Aliases.Add("--fastlog");
+        Add("--server PROGRAM", "The executable of the broker.", usual: "artifacts/bench/server/fastlog");
         Add<string[]>("--override KEY=VALUE", "A setting of FastLog under a paced load, the headline or an "
             + "application; may be repeated.", In(Suite.Paced, Suite.Headline, Suite.Applications));
         Add<string[]>("--producer-property KEY=VALUE", "A setting of librdkafka for the producer of an application, "
             + "such as enable.idempotence=true; may be repeated.", In(Suite.Applications));
-        Add("--data-dir FOLDER", "Keep the logs in a fresh folder below this one.", usual: "artifacts/bench")
-            .Aliases.Add("--dir");
+        Add("--data-dir FOLDER", "Keep the logs in a fresh folder below this one.", usual: "artifacts/bench");
         Add<string[]>("--node-dir FOLDER", "Like --data-dir, for the second node on a disk of its own; repeat it for "
             + "the third. Experiments keep all nodes on one disk.", In([Suite.Paced, .. Suite.Tracked]));
         Add("--memory-dir FOLDER", "A tmpfs with 4 GB of free space, for the scenarios cores and mirror-idle.",

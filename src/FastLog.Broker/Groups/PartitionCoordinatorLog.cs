@@ -27,24 +27,15 @@ internal sealed class PartitionCoordinatorLog(Partition partition, int readBytes
 
     public bool IsFailed => Partition.Failure != ErrorCode.None;
 
-    bool ICoordinatorLog.MayBeReplaced => Partition.MayBeReplaced(FindRivals());
+    public bool MayBeReplaced => Partition.MayBeReplaced(FindRivals());
 
-    IDiskQueue? ICoordinatorLog.Disk => Partition.Disk;
+    public IDiskQueue? Disk => Partition.Disk;
 
-    async ValueTask<(ErrorCode Error, long EndOffset)> ICoordinatorLog.AppendAsync(
+    public async ValueTask<(ErrorCode Error, long EndOffset)> AppendAsync(
         ReadOnlyMemory<byte> batch, TransactionGuard? guard)
     {
         var (error, appended) = await Partition.AppendAsync(batch, guard).ConfigureAwait(false);
         return (error, appended.LastOffset + 1);
-    }
-
-    public ErrorCode Append(ReadOnlyMemory<byte> batch, TransactionGuard? guard, out long endOffset)
-    {
-        var records = new ReadOnlySequence<byte>(batch);
-        var error = Partition.Replicate(
-            records, AppendOrigin.Coordinator, guard, isAcksAll: true, write: null, out var appended);
-        endOffset = error == ErrorCode.None ? appended.LastOffset + 1 : -1;
-        return error;
     }
 
     // What is committed is told however few replicas are in sync now: most turns only read.

@@ -203,7 +203,7 @@ internal sealed class DeadLetterWriter(string groupId, Partition source, Coordin
         var question = new Question<ProduceResponse, ErrorCode>(
             () => context.Node.Replicas.Find(name, index) is { } partition
                 ? partition.ReplicateAsync(
-                    batch, AppendOrigin.Client, null, Timeout, context.Time, context.Background, context.Stopping)
+                    batch, AppendOrigin.Client, null, null, Timeout, context.Time, context.Background, context.Stopping)
                 : Task.FromResult(context.Node.Replicas.WhyMissing(name, index)),
             () => new ProduceRequest
             {

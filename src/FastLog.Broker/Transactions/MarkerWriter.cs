@@ -51,7 +51,7 @@ internal sealed class MarkerWriter(CoordinatorContext context, GroupCoordinator 
         batch.AppendEndTransaction(
             time.GetUtcNow().ToUnixTimeMilliseconds(), marker.IsCommitted, marker.CoordinatorEpoch);
         return partition.ReplicateAsync(
-            batch.Build(), AppendOrigin.Coordinator, marker.Guard, Timeout, time, background, CancellationToken.None);
+            batch.Build(), AppendOrigin.Coordinator, marker.Guard, check: null, Timeout, time, background, default);
     }
 
     private async Task<ErrorCode> EndOffsetsAsync(TransactionMarker marker, int partition)

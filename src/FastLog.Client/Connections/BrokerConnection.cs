@@ -10,7 +10,7 @@ namespace FastLog.Client;
 /// <see cref="NodeConnection"/> with the options and the exception of this room.
 /// </summary>
 /// <remarks>Thread-safe. Requests reach the broker in the order they are sent in.</remarks>
-public sealed class BrokerConnection : IAsyncDisposable
+internal sealed class BrokerConnection : IAsyncDisposable
 {
     private readonly NodeConnection _connection;
     private readonly Action<IResponse>? _onResponse;

@@ -63,12 +63,6 @@ internal sealed partial class ClusterClient : IAsyncDisposable
     /// <summary>Ends the connection to a broker, so that no request waits for the answer to an earlier one.</summary>
     public ValueTask AbandonAsync(BrokerEndpoint endpoint) => SlotOf(endpoint, ConnectionUse.Requests).AbandonAsync();
 
-    /// <summary>The open connection to a broker, or null.</summary>
-    public BrokerConnection? TryBroker(int nodeId, ConnectionUse use) =>
-        _metadata.Broker(nodeId) is { } broker && _slots.TryGetValue((broker.Endpoint, use), out BrokerSlot? slot)
-            ? slot.Open
-            : null;
-
     /// <summary>A connection to a broker that metadata names.</summary>
     /// <exception cref="KafkaException">It is not known or cannot be reached.</exception>
     public ValueTask<BrokerConnection> BrokerAsync(int nodeId, ConnectionUse use, CancellationToken cancellationToken)

@@ -25,8 +25,6 @@ internal sealed class BrokerSender(int nodeId, DeliveryEngine engine, ProducerRe
     private int _callsInFlight;
     private int _isConnecting;
 
-    public int NodeId => nodeId;
-
     /// <summary>Adds a partition that has something to send.</summary>
     public void Activate(PartitionQueue partition)
     {

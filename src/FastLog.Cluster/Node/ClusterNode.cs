@@ -157,14 +157,6 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     /// <summary>The replicas hosted here; none on a node that is no broker.</summary>
     public ReplicaRegistry Replicas => _parts.Replicas;
 
-    /// <summary>Has a replica hosted here lie in one of the <see cref="LogDirectories"/>; it moves while it is
-    /// served.</summary>
-    /// <param name="partition">Topic and number.</param>
-    /// <param name="directory">The directory.</param>
-    /// <returns>NONE when it lies there or is on its way; else why it cannot.</returns>
-    public ErrorCode MoveReplica(TopicPartition partition, LogDirectory directory) =>
-        MoveReplicaAsync(partition, directory).GetAwaiter().GetResult();
-
     /// <summary>The same without blocking the caller.</summary>
     internal Task<ErrorCode> MoveReplicaAsync(TopicPartition partition, LogDirectory directory) =>
         _parts.Moves.AlterAsync(partition, directory);
@@ -207,36 +199,6 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     /// the metadata could not be applied. The process is to end then without a clean stop, as Kafka's does.
     /// </summary>
     public Task<string> Failed { get; }
-
-    /// <summary>Opens a node, joins the cluster and serves, for a node that other nodes need not reach.</summary>
-    /// <param name="config">The configuration; advertised listeners must have ports.</param>
-    /// <param name="files">The disk.</param>
-    /// <param name="loggers">Where to log.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="cancellation">Gives up between two steps.</param>
-    /// <exception cref="IOException">A log directory cannot be used; the message says which and why.</exception>
-    /// <exception cref="RaftException">The metadata log cannot be used.</exception>
-    public static async Task<ClusterNode> StartAsync(
-        BrokerConfig config,
-        IFileSystem files,
-        ILoggerFactory loggers,
-        TimeProvider time,
-        CancellationToken cancellation = default)
-    {
-        var node = await OpenAsync(config, files, loggers, time).ConfigureAwait(false);
-        try
-        {
-            cancellation.ThrowIfCancellationRequested();
-            await node.JoinAsync(cancellation).ConfigureAwait(false);
-            await node.ServeAsync(cancellation).ConfigureAwait(false);
-            return node;
-        }
-        catch
-        {
-            await node.AbandonAsync().ConfigureAwait(false);
-            throw;
-        }
-    }
 
     /// <summary>
     /// Opens the log directories and the metadata log. From here on the node can be asked by others of the quorum, and
@@ -426,16 +388,6 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
         }
 
         await step.ConfigureAwait(false);
-    }
-
-    // Nobody was served, so there is nothing to hand over or to wait for.
-    private async Task AbandonAsync()
-    {
-        _isStopped = 1;
-        await EndRolesAsync().ConfigureAwait(false);
-        await _parts.Maintenance.DisposeAsync().ConfigureAwait(false);
-        _parts.Cleaner.Dispose();
-        await _parts.CloseAsync().ConfigureAwait(false);
     }
 
     private bool HasEnded(BrokerImage broker) => _controller?.HasEnded(broker) ?? false;

@@ -36,26 +36,15 @@ public sealed class HttpConsole : IAsyncDisposable
     /// <param name="sockets">Where; closed by this object's end.</param>
     /// <param name="scope">The scope of the broker's meters: only theirs are shown, and the runtime's.</param>
     /// <param name="logger">Hears of metrics that cannot be read.</param>
+    /// <param name="catalog">Answers below <c>/iceberg</c>; null for no catalog.</param>
     /// <param name="guard">Decides who may read metrics; null when everybody may.</param>
     /// <param name="node">The node whose page and API are served; null for neither.</param>
     /// <param name="probes">Answers /health and /ready; null for neither.</param>
-    public static Task<HttpConsole> StartAsync(
+    public static async Task<HttpConsole> StartAsync(
         HttpSockets sockets,
         object scope,
         ILogger logger,
-        Func<HttpReader, Task<HttpAccess>>? guard = null,
-        ConsoleNode? node = null,
-        HealthEndpoint? probes = null) =>
-        StartWithCatalogAsync(
-            sockets, scope, logger, catalog: null, guard is null ? null : (reader, _) => guard(reader), node, probes);
-
-    /// <summary>Like <see cref="StartAsync"/>, with a catalog that answers below <c>/iceberg</c>, and a guard that
-    /// sees the client's certificate too.</summary>
-    internal static async Task<HttpConsole> StartWithCatalogAsync(
-        HttpSockets sockets,
-        object scope,
-        ILogger logger,
-        RequestDelegate? catalog,
+        RequestDelegate? catalog = null,
         Func<HttpReader, X509Certificate2?, Task<HttpAccess>>? guard = null,
         ConsoleNode? node = null,
         HealthEndpoint? probes = null)

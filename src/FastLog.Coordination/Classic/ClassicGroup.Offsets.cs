@@ -144,13 +144,6 @@ public sealed partial class ClassicGroup
         Retire();
     }
 
-    /// <summary>
-    /// Answers every JoinGroup and SyncGroup that waits; for a group that has become a consumer group, or is given away.
-    /// </summary>
-    /// <param name="turn">The turn.</param>
-    /// <param name="error">What to answer.</param>
-    public void AnswerWaiting(Turn turn, ErrorCode error) => ClassicProtocol.AnswerWaiting(turn, this, error);
-
     internal override IEnumerable<(string Topic, int Index)> ListAssigned(IGroupTopics topics) =>
         _protocolType == ConsumerProtocolType
             ? _members.Values.SelectMany(member => ConsumerSubscriptions.PartitionsOf(member.Assignment))

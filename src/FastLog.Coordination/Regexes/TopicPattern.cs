@@ -14,7 +14,7 @@ namespace FastLog.Coordination.Regexes;
 /// cannot be bounded from outside: <c>(a|b)*a(a|b){900}</c> takes it half a second for one name, during which all
 /// groups of a shard would wait.
 /// </remarks>
-public sealed partial class TopicPattern
+public sealed class TopicPattern
 {
     /// <summary>How deep its parentheses may nest.</summary>
     public const int NestingMax = 200;
@@ -69,24 +69,6 @@ public sealed partial class TopicPattern
     {
         ArgumentNullException.ThrowIfNull(topicName);
         return NewMatcher().Matches(topicName);
-    }
-
-    /// <summary>
-    /// Whether the pattern matches a whole name, as <see cref="Matches"/>, if a number of steps suffices to tell. Handed
-    /// from name to name, that number bounds what a pattern costs over all topics of a cluster.
-    /// </summary>
-    /// <param name="topicName">Name of a topic.</param>
-    /// <param name="stepsLeft">How many steps may be taken; what was taken is subtracted, and 0 is left when that was too few.</param>
-    /// <param name="isMatch">Whether it matches, when the result is true.</param>
-    /// <returns>Whether the steps sufficed.</returns>
-    public bool TryMatch(string topicName, ref long stepsLeft, out bool isMatch)
-    {
-        ArgumentNullException.ThrowIfNull(topicName);
-        var matcher = NewMatcher();
-        var (matches, suffice) = (matcher.Matches(topicName), matcher.StepsCount <= stepsLeft);
-        isMatch = matches && suffice;
-        stepsLeft = suffice ? stepsLeft - matcher.StepsCount : 0;
-        return suffice;
     }
 
     /// <summary>The pattern as it was given.</summary>

@@ -31,16 +31,11 @@ public interface ICoordinatorLog
     /// <summary>Where <see cref="Read"/> is to run; null for a log that never waits.</summary>
     internal IDiskQueue? Disk => null;
 
-    /// <summary>Appends one batch; it is durable later.</summary>
-    /// <param name="batch">The batch.</param>
+    /// <summary>Appends one batch; it is durable later. The caller never waits for a disk.</summary>
+    /// <param name="batch">The batch. Its memory is free on return.</param>
     /// <param name="guard">Lets a producer's transaction begin in this log; null when nothing need be checked.</param>
-    /// <param name="endOffset">The offset after its last record.</param>
-    /// <returns>None, or the log's error: nothing was appended.</returns>
-    ErrorCode Append(ReadOnlyMemory<byte> batch, TransactionGuard? guard, out long endOffset);
-
-    /// <summary>The same, but the caller never waits for a disk. The batch's memory is free on return.</summary>
-    internal ValueTask<(ErrorCode Error, long EndOffset)> AppendAsync(
-        ReadOnlyMemory<byte> batch, TransactionGuard? guard) => new((Append(batch, guard, out var end), end));
+    /// <returns>The offset after its last record; or the log's error, and then nothing was appended.</returns>
+    ValueTask<(ErrorCode Error, long EndOffset)> AppendAsync(ReadOnlyMemory<byte> batch, TransactionGuard? guard);
 
     /// <summary>Waits until all below an offset is durable on every replica in sync.</summary>
     /// <param name="waiter">Called once, unless false is returned.</param>

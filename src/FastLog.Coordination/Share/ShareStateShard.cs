@@ -12,7 +12,7 @@ namespace FastLog.Coordination.Share;
 /// </summary>
 /// <param name="usesKafkaRecords">Whether Kafka must be able to read what is written now.</param>
 /// <param name="knowsDeadLetters">Whether that Kafka knows the state of a dead letter; null for never.</param>
-public sealed partial class ShareStateShard(
+public sealed class ShareStateShard(
     Func<bool> usesKafkaRecords, Func<bool>? knowsDeadLetters = null) : IShard
 {
     private readonly Dictionary<SharePartitionKey, Entry> _entries = [];

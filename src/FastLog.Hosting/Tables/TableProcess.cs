@@ -36,7 +36,7 @@ internal static class TableProcess
         var catalog = new CatalogEndpoint(
             config, broker: null, () => Task.FromResult(service.Catalog), findOldBroker: () => null, log);
         await using var http = sockets.EndPoints.Count > 0
-            ? await HttpConsole.StartWithCatalogAsync(sockets, scope, log, catalog.ServeAsync)
+            ? await HttpConsole.StartAsync(sockets, scope, log, catalog.ServeAsync)
             : null;
         foreach (var endPoint in sockets.EndPoints)
         {

@@ -35,20 +35,6 @@ internal sealed class SnapshotReader(ITableFiles files)
         return entries;
     }
 
-    /// <summary>All data files of the current snapshot.</summary>
-    public async Task<List<DataFile>> ReadDataFilesAsync(TableMetadata table, CancellationToken cancellation)
-    {
-        var found = new List<DataFile>();
-        var manifests = await ReadManifestsAsync(table, table.CurrentSnapshot, cancellation);
-        foreach (var manifest in manifests.Where(manifest => !manifest.HoldsDeletes))
-        {
-            var entries = await ReadEntriesAsync(table, manifest, cancellation);
-            found.AddRange(entries.Select(entry => entry.File));
-        }
-
-        return found;
-    }
-
     private static void CheckRows(TableMetadata table, string path, long found, long? written)
     {
         if (written is not null && found != written && TablePaths.OwnId(table, path) is not null)

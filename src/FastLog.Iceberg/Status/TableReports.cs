@@ -7,13 +7,6 @@ namespace FastLog.Iceberg.Status;
 internal static class TableReports
 {
     public static async Task<IReadOnlyList<TableReport>> ReadAsync(
-        ClientOptions client, CancellationToken cancellationToken)
-    {
-        await using var admin = new AdminClient(client);
-        return await ReadAsync(admin, cancellationToken);
-    }
-
-    public static async Task<IReadOnlyList<TableReport>> ReadAsync(
         AdminClient admin, CancellationToken cancellationToken)
     {
         var ledger = await TableLedger.ReadAsync(admin, cancellationToken);

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using FastLog.Iceberg.Columns;
+using FastLog.Schemas;
 using FastLog.Schemas.AvroSchemas;
 
 namespace FastLog.Iceberg.Values;

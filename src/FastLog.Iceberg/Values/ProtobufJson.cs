@@ -1,4 +1,5 @@
 using System.Globalization;
+using FastLog.Schemas;
 using FastLog.Schemas.ProtobufSchemas;
 
 namespace FastLog.Iceberg.Values;

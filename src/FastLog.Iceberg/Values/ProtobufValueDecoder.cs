@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using FastLog.Iceberg.Columns;
+using FastLog.Schemas;
 using FastLog.Schemas.ProtobufSchemas;
 
 namespace FastLog.Iceberg.Values;

@@ -34,7 +34,7 @@ internal abstract class ValueDecoder
             WriteColumns(IsBare ? new FramedValue(value) : new FramedValue(value, idHeader), columns);
             return null;
         }
-        catch (InvalidDataException e)
+        catch (Exception e) when (e is InvalidDataException or SchemaException)
         {
             return e.Message;
         }

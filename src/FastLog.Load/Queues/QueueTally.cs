@@ -56,7 +56,4 @@ public sealed class QueueTally
             _complete.TrySetResult();
         }
     }
-
-    /// <summary>What was acknowledged since the clock started.</summary>
-    public FlowResult Flow(long startNs) => Acknowledged.Flow(startNs);
 }

@@ -38,22 +38,4 @@ public static class ResultTable
             Console.WriteLine(Finding.Of(new("The cluster", result)));
         }
     }
-
-    /// <summary>Several results: a column each, so that it fits any terminal.</summary>
-    public static void Print(IReadOnlyList<LoadResult> results)
-    {
-        Table table = new Table().Border(TableBorder.Simple).AddColumn("");
-        (_, Func<LoadResult, string> name) = ResultColumns.All[0];
-        foreach (LoadResult result in results)
-        {
-            table.AddColumn(new TableColumn(Markup.Escape(name(result))).RightAligned());
-        }
-
-        foreach ((string head, Func<LoadResult, string> show) in ResultColumns.All.Skip(1))
-        {
-            table.AddRow([Markup.Escape(head), .. results.Select(result => Markup.Escape(show(result)))]);
-        }
-
-        AnsiConsole.Write(table);
-    }
 }

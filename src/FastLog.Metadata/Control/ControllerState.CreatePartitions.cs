@@ -8,17 +8,13 @@ namespace FastLog.Metadata.Control;
 public sealed partial class ControllerState
 {
     /// <summary>Adds partitions to topics. Each topic is answered for itself.</summary>
+    /// <param name="options">This node's settings, which may name the racks that should lead.</param>
     /// <param name="image">The cluster.</param>
     /// <param name="topics">The topics and the counts wanted.</param>
     /// <param name="validateOnly">Check and answer, but change nothing.</param>
     /// <param name="mayChange">Asked for each topic with the partitions that it is about; false refuses it with
     /// THROTTLING_QUOTA_EXCEEDED. Null for no quota.</param>
     public static Decision<IReadOnlyList<CreatePartitionsResult>> CreatePartitions(
-        MetadataImage image, IReadOnlyList<PartitionIncrease> topics, bool validateOnly, Func<int, bool>? mayChange = null)
-        => CreatePartitions(new ControllerOptions(), image, topics, validateOnly, mayChange);
-
-    /// <summary>The same on a node whose own file may name the racks that should lead.</summary>
-    internal static Decision<IReadOnlyList<CreatePartitionsResult>> CreatePartitions(
         ControllerOptions options,
         MetadataImage image,
         IReadOnlyList<PartitionIncrease> topics,

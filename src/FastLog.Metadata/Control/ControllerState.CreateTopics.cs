@@ -22,17 +22,13 @@ public sealed partial class ControllerState
     /// <param name="validateOnly">Check and answer, but change nothing.</param>
     /// <param name="mayChange">Asked for each topic with the partitions that it is about; false refuses it with
     /// THROTTLING_QUOTA_EXCEEDED. Null for no quota.</param>
+    /// <param name="expectedBrokersCount">How many brokers a cluster that is still forming is expected to get.</param>
     public Decision<IReadOnlyList<CreateTopicResult>> CreateTopics(
-        MetadataImage image, IReadOnlyList<NewTopic> topics, bool validateOnly, Func<int, bool>? mayChange = null) =>
-        CreateTopics(image, topics, validateOnly, mayChange, expectedBrokersCount: 0);
-
-    /// <summary>The same in a cluster that may still be forming, and is expected to get so many brokers.</summary>
-    internal Decision<IReadOnlyList<CreateTopicResult>> CreateTopics(
         MetadataImage image,
         IReadOnlyList<NewTopic> topics,
         bool validateOnly,
-        Func<int, bool>? mayChange,
-        int expectedBrokersCount)
+        Func<int, bool>? mayChange = null,
+        int expectedBrokersCount = 0)
     {
         ArgumentNullException.ThrowIfNull(image);
         ArgumentNullException.ThrowIfNull(topics);

@@ -10,13 +10,6 @@ public sealed partial class ControllerState
     /// <summary>How many producer ids a broker is given at a time.</summary>
     public const int ProducerIdsPerBlock = 1000;
 
-    /// <summary>Gives a broker the block that follows the last one, as Kafka does.</summary>
-    /// <param name="image">The cluster.</param>
-    /// <param name="brokerId">The broker that asks.</param>
-    /// <param name="brokerEpoch">Its epoch; a run that is over gets nothing.</param>
-    public static Decision<ProducerIdBlock> AllocateProducerIds(MetadataImage image, int brokerId, long brokerEpoch) =>
-        AllocateProducerIds(image, brokerId, brokerEpoch, unixMs: 0);
-
     /// <summary>Gives a broker a block of producer ids that nobody has had.</summary>
     /// <remarks>
     /// Metadata from a backup has forgotten the latest blocks, and two producers with one id have their writes taken

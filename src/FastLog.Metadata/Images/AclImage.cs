@@ -13,23 +13,12 @@ public sealed class AclImage
     /// <summary>The ACLs, in no particular order.</summary>
     public IReadOnlyList<AclBinding> All => _acls.All;
 
-    /// <summary>The same, arranged for being asked what they say.</summary>
-    public AclTable Table => field ??= new AclTable(All);
-
     /// <summary>Reads the ACLs of an image.</summary>
     /// <param name="image">The image.</param>
     public static AclImage Of(MetadataImage image)
     {
         ArgumentNullException.ThrowIfNull(image);
         return new AclImage(image);
-    }
-
-    /// <summary>Whether an image, which may be a later one, has the same ACLs.</summary>
-    /// <param name="image">The image.</param>
-    public bool IsOf(MetadataImage image)
-    {
-        ArgumentNullException.ThrowIfNull(image);
-        return ReferenceEquals(_acls, image.Kept.Acls);
     }
 
     /// <summary>The ACLs that come or go.</summary>

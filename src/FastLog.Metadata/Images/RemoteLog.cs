@@ -100,10 +100,9 @@ public sealed record RemoteLog(RemoteFolder Folder)
     }
 
     /// <summary>The log without what lies below an offset, which may be beyond its end.</summary>
-    public RemoteLog StartAt(long offset) => StartAt(offset, deletedEpoch: -1);
-
-    /// <summary>The same, where the leader epoch of the record before that offset is known.</summary>
-    internal RemoteLog StartAt(long offset, int deletedEpoch)
+    /// <param name="offset">The new start.</param>
+    /// <param name="deletedEpoch">The leader epoch of the record before that offset, if it is known.</param>
+    public RemoteLog StartAt(long offset, int deletedEpoch = -1)
     {
         if (offset <= StartOffset)
         {

@@ -72,9 +72,6 @@ public sealed partial class OutgoingConnection : IAsyncDisposable
     /// <summary>How many sends there were.</summary>
     internal long Sends => _output.Sends;
 
-    /// <summary>Bytes received so far.</summary>
-    public long BytesReceived => _reader.BytesReceived;
-
     /// <summary>Ends when the connection has ended and holds nothing any more.</summary>
     public Task Ended => _loops;
 

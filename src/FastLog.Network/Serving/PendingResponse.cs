@@ -20,9 +20,6 @@ public sealed class PendingResponse
     /// <summary>Where the response is written: header and body, without the size field.</summary>
     public IMessageOutput Output => _frame;
 
-    /// <summary>The connection that the request came from.</summary>
-    public Connection Connection => Queue?.Connection ?? throw new InvalidOperationException("the response was sent");
-
     internal FrameOutput Frame => _frame;
 
     internal ResponseQueue? Queue { get; set; }

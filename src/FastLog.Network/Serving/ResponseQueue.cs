@@ -56,8 +56,6 @@ internal sealed partial class ResponseQueue(
         Disk,
     }
 
-    public Connection Connection => connection;
-
     /// <summary>What the bytes count against, besides the bound of the connection. For the read loop, which alone has
     /// it changed.</summary>
     public RequestBytesBudget Budget => _budget;

@@ -74,17 +74,9 @@ public static class MirrorSwitch
     /// <param name="topics">The topics, as they were just described.</param>
     /// <param name="kind">What is noted of it.</param>
     /// <param name="progress">Is told what it waits for.</param>
+    /// <param name="time">The clock.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
-    public static Task<SwitchReport> RunAsync(
-        AdminClient here,
-        string name,
-        IReadOnlyList<MirroredTopic> topics,
-        string kind,
-        SwitchProgress progress,
-        CancellationToken cancellationToken) =>
-        RunAsync(here, name, topics, kind, progress, TimeProvider.System, cancellationToken);
-
-    internal static async Task<SwitchReport> RunAsync(
+    public static async Task<SwitchReport> RunAsync(
         AdminClient here,
         string name,
         IReadOnlyList<MirroredTopic> topics,

@@ -27,10 +27,6 @@ internal sealed class LogReplay(PartitionLog log, ILogFollower follower, Metadat
 
     private bool HasLeft => NextOffset < Volatile.Read(ref _leftOffset);
 
-    /// <summary>Gives all that the log has.</summary>
-    /// <exception cref="RaftException">The log cannot be read, or holds what no controller writes.</exception>
-    public void Run() => RunTo(log.LogEndOffset);
-
     /// <summary>Gives all that the log has below an offset.</summary>
     /// <exception cref="RaftException">The log cannot be read, or holds what no controller writes.</exception>
     public void RunTo(long endOffset)

@@ -8,19 +8,6 @@ namespace FastLog.Raft.Log;
 /// <content>Snapshots: made here, or fetched from the leader by a node that was left behind.</content>
 public sealed partial class QuorumReplica
 {
-    /// <summary>Stores a snapshot and cuts what is old enough of the log behind it.</summary>
-    /// <param name="end">How far the snapshot goes: the last applied record's end and epoch.</param>
-    /// <param name="values">Records that make the same state.</param>
-    /// <exception cref="DiskException">It cannot be written; nothing is cut.</exception>
-    public void StoreSnapshot(OffsetAndEpoch end, IReadOnlyList<ReadOnlyMemory<byte>> values)
-    {
-        if (PrepareSnapshot(end, values) is { } write)
-        {
-            write();
-            KeepSnapshot(end);
-        }
-    }
-
     /// <summary>Begins a snapshot.</summary>
     /// <returns>Writes it, on whatever thread; <see cref="KeepSnapshot"/> is to follow. Null when there is one as
     /// new.</returns>

@@ -22,8 +22,13 @@ public sealed partial class Partition : IMirrorTarget
             ? EndOffsetForEpoch(mirror.OpenEpoch - 1) with { Epoch = epoch }
             : EndOffsetForEpoch(epoch);
 
-    ErrorCode IMirrorTarget.AppendCopied(in ReadOnlySequence<byte> records, out AppendResult appended) =>
-        Replicate(records, AppendOrigin.Mirror, guard: null, isAcksAll: true, write: null, out appended);
+    ErrorCode IMirrorTarget.AppendCopied(in ReadOnlySequence<byte> records, out AppendResult appended)
+    {
+        var outcome = FindRefusal(AppendOrigin.Mirror, isAcksAll: true)
+            ?? OutcomeOf(Log.Append(records, AppendOrigin.Mirror, LeaderEpoch));
+        appended = outcome.Appended;
+        return outcome.Error;
+    }
 
     bool IMirrorTarget.TryWaitForDurable(IOffsetWaiter w, long endOffset) => TryWaitForDurable(w, endOffset);
 

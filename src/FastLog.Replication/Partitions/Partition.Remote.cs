@@ -70,13 +70,10 @@ public sealed partial class Partition : IUploadSource
         }
     }
 
-    /// <summary><see cref="DeleteRecordsBefore"/> on both tiers. Of a tiered topic the controller keeps the start.
-    /// </summary>
+    /// <summary><see cref="DeleteRecordsBefore"/> on both tiers. Of a tiered topic the controller keeps the start. A
+    /// timeout gives a slow disk more time.</summary>
     /// <returns>None, or why the records are not deleted for certain.</returns>
-    public Task<ErrorCode> DeleteRecordsAsync(long offset) => DeleteRecordsAsync(offset, timeoutMs: 0);
-
-    /// <summary>The same for a caller that gives a slow disk more time.</summary>
-    internal Task<ErrorCode> DeleteRecordsAsync(long offset, int timeoutMs) =>
+    public Task<ErrorCode> DeleteRecordsAsync(long offset, int timeoutMs = 0) =>
         WhyNotDeleted(offset) is not ErrorCode.None and var why
             ? Task.FromResult(why)
             : RaiseStartAsync(offset, timeoutMs);

@@ -1,4 +1,3 @@
-using System.Buffers;
 using FastLog.Protocol;
 using FastLog.Records;
 using FastLog.Storage;
@@ -15,47 +14,13 @@ public sealed partial class Partition
         _appends ?? Interlocked.CompareExchange(ref _appends, new AppendQueue(this), null) ?? _appends;
 
     /// <summary>
-    /// Checks the in-sync replicas, appends, waits for the high watermark, and checks them again. Only the append
-    /// happens on the caller's thread, which may wait for the disk. Nothing is allocated.
+    /// Checks the in-sync replicas, appends one batch, waits for the high watermark, and checks them again. The caller
+    /// never waits for the disk, and may reuse the batch's memory when the call returns. The optional check may refuse
+    /// the batch, and is asked when all batches before it are in the log.
     /// </summary>
-    /// <param name="records">One record batch.</param>
-    /// <param name="origin">Who wrote it.</param>
-    /// <param name="guard">Lets a transaction begin: see <see cref="GuardTransaction"/>.</param>
-    /// <param name="isAcksAll">False checks no replicas, and as a rule waits for this broker's disk alone.</param>
-    /// <param name="write">Told the outcome once, even a refusal, maybe before this returns; or null.</param>
-    /// <param name="appended">Where the records are, or what the log finds wrong with them.</param>
-    /// <returns>None, or why nothing was appended.</returns>
-    public ErrorCode Replicate(
-        in ReadOnlySequence<byte> records,
-        AppendOrigin origin,
-        TransactionGuard? guard,
-        bool isAcksAll,
-        PendingWrite? write,
-        out AppendResult appended)
-    {
-        var outcome = FindRefusal(origin, isAcksAll)
-            ?? OutcomeOf(Log.Append(records, origin, LeaderEpoch, guard: guard));
-        appended = outcome.Appended;
-        Settle(write, outcome, origin, isAcksAll);
-        return outcome.Error;
-    }
-
-    /// <summary><see cref="Replicate"/> with acks=all, as a task. The caller never waits for the disk, and may reuse
-    /// the batch's memory when the call returns.</summary>
     /// <returns>None, or why the batch is not on every in-sync replica, or not for certain: REQUEST_TIMED_OUT when the
     /// time is up or the wait is cancelled.</returns>
-    public Task<ErrorCode> ReplicateAsync(
-        ReadOnlyMemory<byte> batch,
-        AppendOrigin origin,
-        TransactionGuard? guard,
-        TimeSpan timeout,
-        TimeProvider time,
-        BackgroundWork background,
-        CancellationToken cancellation) =>
-        ReplicateAsync(batch, origin, guard, check: null, timeout, time, background, cancellation);
-
-    /// <summary>The same, unless a check refuses the batch when all before it are in the log.</summary>
-    internal async Task<ErrorCode> ReplicateAsync(
+    public async Task<ErrorCode> ReplicateAsync(
         ReadOnlyMemory<byte> batch,
         AppendOrigin origin,
         TransactionGuard? guard,
@@ -80,8 +45,8 @@ public sealed partial class Partition
     }
 
     /// <summary>
-    /// The first half of <see cref="Replicate"/>, for a coordinator. The task ends when the batch is in the log, is
-    /// refused, or the partition fails. Whoever awaits it goes on upon the thread that ends it, and must be quick.
+    /// The first half of <see cref="ReplicateAsync"/>, for a coordinator. The task ends when the batch is in the log,
+    /// is refused, or the partition fails. Whoever awaits it goes on upon the thread that ends it, and must be quick.
     /// </summary>
     internal ValueTask<AppendOutcome> AppendAsync(ReadOnlyMemory<byte> batch, TransactionGuard? guard)
     {
@@ -98,8 +63,8 @@ public sealed partial class Partition
         return new(done.Task);
     }
 
-    /// <summary>The second half of <see cref="Replicate"/>, for a coordinator: it replays its records before it has
-    /// an answer, and later answers wait for the same records.</summary>
+    /// <summary>The second half of <see cref="ReplicateAsync"/>, for a coordinator: it replays its records before it
+    /// has an answer, and later answers wait for the same records.</summary>
     /// <returns>False if the offset is reached already: nothing was registered and nobody will be called.</returns>
     public bool TryWaitForReplication(PendingWrite write, long endOffset, bool isAcksAll)
     {
@@ -114,9 +79,6 @@ public sealed partial class Partition
 
     /// <summary>Whether a producer's batch would leave a gap, or be its first here with a sequence above 0.</summary>
     public bool LacksBatchBefore(in RecordBatchHeader batch) => Log.LacksBatchBefore(batch);
-
-    /// <inheritdoc cref="PartitionLog.MayRollFor"/>
-    public bool MayRollFor(in ReadOnlySequence<byte> records) => Log.MayRollFor(records);
 
     /// <summary>Whether this broker began to lead within some time, and another one may have led before.</summary>
     public bool HasTakenOver(int withinMs) =>

@@ -35,10 +35,6 @@ public sealed partial class Replica : IOtherReplicas
     /// <summary>Whether a reader of damaged records should ask again, since another replica may have them.</summary>
     internal bool MayBeRepaired => HasOtherHolder && State != ReplicaState.Unrecoverable;
 
-    bool IOtherReplicas.Exist => Image.Replicas.Length > 1;
-
-    bool IOtherReplicas.LackRecordsToo => State == ReplicaState.Unrecoverable;
-
     bool IOtherReplicas.HaveCopies => HasOtherHolder;
 
     bool IOtherReplicas.MayRepairSoon =>

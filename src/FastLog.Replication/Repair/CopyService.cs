@@ -18,17 +18,6 @@ public static class CopyService
     // Replicas may have their segments end at other offsets, so one step of the asker may be several here.
     private const int DigestStepsMax = 16;
 
-    /// <summary>Answers for the first partition of a fetch. It waits for the disk.</summary>
-    /// <param name="replicas">The replicas of this broker.</param>
-    /// <param name="request">A fetch with <c>IsForCopy</c>.</param>
-    /// <param name="refusal">Why the sender may not ask; NONE when he may.</param>
-    public static FetchResponse Answer(ReplicaRegistry replicas, FetchRequest request, ErrorCode refusal)
-    {
-        ArgumentNullException.ThrowIfNull(replicas);
-        ArgumentNullException.ThrowIfNull(request);
-        return AnswerFrom(Find(replicas, request), request, refusal);
-    }
-
     /// <summary>Answers on the threads of the partition's disk. A hung disk does not keep the asker waiting.</summary>
     internal static async Task<FetchResponse> AnswerAsync(
         ReplicaRegistry replicas, FetchRequest request, ErrorCode refusal)

@@ -13,7 +13,7 @@ namespace FastLog.Replication.Repair;
 /// it finds is left to <see cref="ReplicaRepairs"/>. An operator's pass over some partitions goes first. A leader
 /// also checks what its partition has in the object store.
 /// </summary>
-public sealed partial class Scrubber : IAsyncDisposable
+public sealed class Scrubber : IAsyncDisposable
 {
     private const int IdleMs = 500;
     private const int StoreWaitMs = 10;

@@ -50,7 +50,7 @@ internal sealed record LedFolder(
     /// <summary>Stores a range's batches and their indexes, and gives its manifest.</summary>
     public Task<SegmentManifest> UploadAsync(SegmentRange range, RemoteSegment segment)
     {
-        var upload = new SegmentUpload(Log, range, Tiering.Options.ChunkBytes, Tiering.Context.Background)
+        var upload = new SegmentUpload(Log, range, Tiering.Options.ChunkBytes)
         {
             Progress = Tiering.Uploads,
         };

@@ -20,7 +20,7 @@ internal static partial class AvroDecimal
             : null;
 
     /// <summary>Null for another type, and for bytes that are no number.</summary>
-    public static string? ToText(ReadOnlyMemory<byte> bytes, AvroType type)
+    public static string? ToText(ReadOnlySpan<byte> bytes, AvroType type)
     {
         if (!type.IsDecimal || bytes.Length is 0 or > DigitsMax)
         {
@@ -29,8 +29,8 @@ internal static partial class AvroDecimal
 
         try
         {
-            var reader = new ByteReader(bytes);
-            var unscaled = reader.Take(type.IsBigDecimal ? reader.Zigzag() : bytes.Length).Span;
+            var reader = new WireReader(bytes);
+            var unscaled = reader.Take(type.IsBigDecimal ? reader.Zigzag() : bytes.Length);
             var scale = type.Decimal?.Scale ?? reader.Zigzag();
             return !reader.Rest.IsEmpty ? null
                 : scale is >= 0 and <= DigitsMax ? ToText(unscaled, (int)scale)

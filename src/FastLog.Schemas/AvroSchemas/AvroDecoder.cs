@@ -6,14 +6,17 @@ namespace FastLog.Schemas.AvroSchemas;
 /// <summary>
 /// Turns one Avro record into JSON. A union shows the value of its branch, without the branch's name.
 /// </summary>
-internal sealed class AvroDecoder(ByteReader reader)
+internal ref struct AvroDecoder(ReadOnlySpan<byte> bytes)
 {
-    private readonly ByteReader _reader = reader;
     private readonly StringBuilder _json = new();
-    private readonly int _charsMax = SchemaLimits.ConvertedSizeOf(reader.Rest.Length);
+    private readonly int _charsMax = SchemaLimits.ConvertedSizeOf(bytes.Length);
+    private WireReader _reader = new(bytes);
 
     /// <summary>Whether times and UUIDs are written as people read them, and not as they are stored.</summary>
     public bool IsForPeople { get; init; }
+
+    /// <summary>How many bytes were decoded.</summary>
+    public readonly int Position => _reader.Position;
 
     /// <summary>One value, which others may follow.</summary>
     public string DecodeNext(AvroType type) => Decode(type, 0).ToString();
@@ -33,15 +36,15 @@ internal sealed class AvroDecoder(ByteReader reader)
         return type.Kind switch
         {
             "null" => _json.Append("null"),
-            "boolean" => _json.Append(Within(_reader.Take(1).Span[0], 0, 1, type) == 1 ? "true" : "false"),
+            "boolean" => _json.Append(Within(_reader.Take(1)[0], 0, 1, type) == 1 ? "true" : "false"),
             "int" => DecodeInteger(type, Within(_reader.Zigzag(), int.MinValue, int.MaxValue, type)),
             "long" => DecodeInteger(type, _reader.Zigzag()),
-            "float" => _json.AppendNumber(BinaryPrimitives.ReadSingleLittleEndian(_reader.Take(4).Span)),
-            "double" => _json.AppendNumber(BinaryPrimitives.ReadDoubleLittleEndian(_reader.Take(8).Span)),
+            "float" => _json.AppendNumber(BinaryPrimitives.ReadSingleLittleEndian(_reader.Take(4))),
+            "double" => _json.AppendNumber(BinaryPrimitives.ReadDoubleLittleEndian(_reader.Take(8))),
             "string" => _json.AppendQuoted(ReadString()),
             "bytes" => DecodeBytes(type, _reader.Take(_reader.Zigzag())),
             "fixed" when IsForPeople && type is { Logical: "uuid", Size: 16 } =>
-                _json.AppendQuoted(new Guid(_reader.Take(type.Size).Span, bigEndian: true).ToString()),
+                _json.AppendQuoted(new Guid(_reader.Take(type.Size), bigEndian: true).ToString()),
             "fixed" => DecodeBytes(type, _reader.Take(type.Size)),
             "enum" => _json.AppendQuoted(type.Symbols.GetAt(ReadIndex(type.Symbols.Count, type)).Key),
             "union" => Decode(type.Branches[ReadIndex(type.Branches.Count, type)], depth),
@@ -56,15 +59,15 @@ internal sealed class AvroDecoder(ByteReader reader)
 
     private int ReadIndex(int count, AvroType type) => Within(_reader.Zigzag(), 0, count - 1, type);
 
-    private string ReadString() => ByteReader.Text(_reader.Take(_reader.Zigzag()));
+    private string ReadString() => WireReader.Text(_reader.Take(_reader.Zigzag()));
 
     private StringBuilder DecodeInteger(AvroType type, long value) =>
         IsForPeople && AvroTimes.ToText(value, type) is { } time ? _json.AppendQuoted(time) : _json.AppendNumber(value);
 
-    private StringBuilder DecodeBytes(AvroType type, ReadOnlyMemory<byte> bytes) =>
+    private StringBuilder DecodeBytes(AvroType type, ReadOnlySpan<byte> bytes) =>
         AvroDecimal.ToText(bytes, type) is { } number
             ? _json.Append(number)
-            : _json.AppendQuoted(Encoding.Latin1.GetString(bytes.Span), plainMax: '~');
+            : _json.AppendQuoted(Encoding.Latin1.GetString(bytes), plainMax: '~');
 
     private StringBuilder DecodeFields(AvroType record, int depth)
     {

@@ -4,8 +4,10 @@ namespace FastLog.Schemas.AvroSchemas;
 /// Writes a valid record in another version of its schema. JSON cannot carry it there as a whole, because it does not
 /// tell apart two records of a union that have the same fields.
 /// </summary>
-internal sealed class AvroRewriter(ByteReader reader)
+internal ref struct AvroRewriter(ReadOnlySpan<byte> record)
 {
+    private WireReader _reader = new(record);
+
     public byte[] Rewrite(AvroType from, AvroType to) => Rewrite(from, to, from.ShortName ?? "the value");
 
     private static int BranchOf(AvroType union, AvroType type) =>
@@ -23,7 +25,7 @@ internal sealed class AvroRewriter(ByteReader reader)
         switch (from.Kind, to.Kind)
         {
             case ("union", _):
-                return Rewrite(from.Branches[(int)reader.Zigzag()], to, path);
+                return Rewrite(from.Branches[(int)_reader.Zigzag()], to, path);
             case (_, "union") when BranchOf(to, from) is >= 0 and var index:
                 bytes.AddZigzag(index);
                 return [.. bytes, .. Rewrite(from, to.Branches[index], path)];
@@ -37,7 +39,10 @@ internal sealed class AvroRewriter(ByteReader reader)
                 throw new SchemaException(
                     $"{path}: a {from.Logical} value would mean another time if it were read as a {to.Logical}");
             default:
-                return Encode(to, new AvroDecoder(reader).DecodeNext(from), path);
+                var decoder = new AvroDecoder(_reader.Rest);
+                var json = decoder.DecodeNext(from);
+                _reader.Take(decoder.Position);
+                return Encode(to, json, path);
         }
     }
 
@@ -65,12 +70,12 @@ internal sealed class AvroRewriter(ByteReader reader)
     private byte[] RewriteBlocks(AvroType from, AvroType to, string path)
     {
         List<byte> bytes = [];
-        for (var count = reader.Zigzag(); count != 0; count = reader.Zigzag())
+        for (var count = _reader.Zigzag(); count != 0; count = _reader.Zigzag())
         {
             if (count < 0)
             {
                 // The block's size in bytes follows, and will not hold.
-                reader.Zigzag();
+                _reader.Zigzag();
             }
 
             bytes.AddZigzag(Math.Abs(count));
@@ -78,9 +83,9 @@ internal sealed class AvroRewriter(ByteReader reader)
             {
                 if (from.Kind == "map")
                 {
-                    var key = reader.Take(reader.Zigzag());
+                    var key = _reader.Take(_reader.Zigzag());
                     bytes.AddZigzag(key.Length);
-                    bytes.AddRange(key.Span);
+                    bytes.AddRange(key);
                 }
 
                 bytes.AddRange(Rewrite(from.Element!, to.Element!, path));

@@ -57,7 +57,7 @@ internal sealed class AvroSchema : ParsedSchema
     public override bool HasField(string name) => _type.Fields.ContainsKey(name);
 
     internal override string? ToReadableJson(ReadOnlyMemory<byte> body) => _hasLogicalTypes
-        ? Guarded(() => new AvroDecoder(new(DatumOf(body))) { IsForPeople = true }.Decode(_type))
+        ? Guarded(() => new AvroDecoder(DatumOf(body).Span) { IsForPeople = true }.Decode(_type))
         : null;
 
     private protected override SchemaFingerprint TakeFingerprint() =>
@@ -69,13 +69,13 @@ internal sealed class AvroSchema : ParsedSchema
         new AvroComparison().Run(_type, ((AvroSchema)writer)._type);
 
     private protected override string Decode(ReadOnlyMemory<byte> body) =>
-        new AvroDecoder(new(DatumOf(body))).Decode(_type);
+        new AvroDecoder(DatumOf(body).Span).Decode(_type);
 
     private protected override byte[] Rewrite(ParsedSchema writer, ReadOnlyMemory<byte> body, string? message)
     {
         writer.Validate(body);
         var from = (AvroSchema)writer;
-        return BodyOf(new AvroRewriter(new(from.DatumOf(body))).Rewrite(from._type, _type));
+        return BodyOf(new AvroRewriter(from.DatumOf(body).Span).Rewrite(from._type, _type));
     }
 
     private protected override byte[] Encode(string json, string? message) =>

@@ -47,12 +47,12 @@ internal sealed class JsonSchema : ParsedSchema
     /// A record that breaks its schema is still shown, as other serializers do not validate by default.
     /// </summary>
     private protected override string Decode(ReadOnlyMemory<byte> body) =>
-        JsonText.Compact(JsonText.Parse(ByteReader.Text(body)));
+        JsonText.Compact(JsonText.Parse(WireReader.Text(body.Span)));
 
     private protected override byte[] Encode(string json, string? message) =>
         Encoding.UTF8.GetBytes(JsonText.Compact(Validated(json)));
 
-    private protected override object Check(ReadOnlyMemory<byte> body) => Validated(ByteReader.Text(body));
+    private protected override object Check(ReadOnlyMemory<byte> body) => Validated(WireReader.Text(body.Span));
 
     private JsonElement Validated(string text)
     {

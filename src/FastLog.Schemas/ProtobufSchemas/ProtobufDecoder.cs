@@ -41,7 +41,7 @@ internal sealed class ProtobufDecoder(int size, bool isPlain = false, ProtoTypes
 
     private bool TryAppendAny(Dictionary<int, List<WireValue>> fields, int depth)
     {
-        var url = ByteReader.Text(fields.GetValueOrDefault(1, []).LastOrDefault().Bytes);
+        var url = WireReader.Text(fields.GetValueOrDefault(1, []).LastOrDefault().Bytes.Span);
         if (types?.OfUrl(url) is not { } packed)
         {
             return false;
@@ -133,16 +133,16 @@ internal sealed class ProtobufDecoder(int size, bool isPlain = false, ProtoTypes
         return field.Kind switch
         {
             FieldType.TypeMessage or FieldType.TypeGroup => AppendMessage(field.Message!, values, depth),
-            FieldType.TypeString => _json.AppendQuoted(ByteReader.Text(bytes)),
+            FieldType.TypeString => _json.AppendQuoted(WireReader.Text(bytes.Span)),
             FieldType.TypeBytes => _json.AppendQuoted(Convert.ToBase64String(bytes.Span)),
             FieldType.TypeBool => _json.Append(number == 0 ? "false" : "true"),
             FieldType.TypeDouble => _json.AppendNumber(BitConverter.UInt64BitsToDouble(number)),
             FieldType.TypeFloat => _json.AppendNumber(BitConverter.UInt32BitsToSingle((uint)number)),
             FieldType.TypeUint32 or FieldType.TypeFixed32 => _json.AppendNumber((uint)number),
-            FieldType.TypeSint32 => _json.AppendNumber(ByteReader.Unzigzag((uint)number)),
+            FieldType.TypeSint32 => _json.AppendNumber(WireReader.Unzigzag((uint)number)),
             FieldType.TypeInt64 or FieldType.TypeSfixed64 => _json.Append('"').AppendNumber((long)number).Append('"'),
             FieldType.TypeUint64 or FieldType.TypeFixed64 => _json.Append('"').AppendNumber(number).Append('"'),
-            FieldType.TypeSint64 => _json.Append('"').AppendNumber(ByteReader.Unzigzag(number)).Append('"'),
+            FieldType.TypeSint64 => _json.Append('"').AppendNumber(WireReader.Unzigzag(number)).Append('"'),
             FieldType.TypeEnum when !isPlain && field.TypeName == WellKnownText.NullValue => _json.Append("null"),
             FieldType.TypeEnum when ((ProtoEnum)field.Type!).Names.TryGetValue((int)number, out var name)
                 => _json.AppendQuoted(name),

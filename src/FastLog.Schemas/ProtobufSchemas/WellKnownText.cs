@@ -28,7 +28,8 @@ internal static partial class WellKnownText
                 && Math.Sign(seconds) * Math.Sign(nanos) >= 0 =>
                 $"{(seconds < 0 || nanos < 0 ? "-" : "")}{Int128.Abs(seconds)}{Fraction(Math.Abs(nanos))}s",
             "FieldMask" => string.Join(',', fields.GetValueOrDefault(1, []).Select(
-                path => SnakeStep().Replace(ByteReader.Text(path.Bytes), step => step.Value[1..].ToUpperInvariant()))),
+                path => SnakeStep().Replace(
+                    WireReader.Text(path.Bytes.Span), step => step.Value[1..].ToUpperInvariant()))),
             _ => null,
         };
     }

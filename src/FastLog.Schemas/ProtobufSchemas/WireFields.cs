@@ -14,12 +14,12 @@ internal static class WireFields
     {
         Dictionary<int, List<WireValue>> fields = [];
         Dictionary<string, int>? chosen = null;
-        foreach (var reader in parts.Select(part => new ByteReader(part.Bytes)))
+        foreach (var part in parts)
         {
-            while (!reader.Rest.IsEmpty)
+            for (var reader = new WireReader(part.Bytes.Span); !reader.IsAtEnd;)
             {
-                var (number, wire) = ReadTag(reader);
-                var value = ReadValue(reader, wire);
+                var (number, wire) = ReadTag(ref reader);
+                var value = ReadValue(ref reader, part.Bytes, wire);
                 if (!message.Fields.TryGetValue(number, out var field))
                 {
                     continue;
@@ -56,42 +56,53 @@ internal static class WireFields
                 continue;
             }
 
-            for (var reader = new ByteReader(value.Bytes); !reader.Rest.IsEmpty;)
+            for (var position = 0; position < value.Bytes.Length;)
             {
-                yield return ReadValue(reader, field.Wire);
+                var reader = new WireReader(value.Bytes.Span, position);
+                var item = ReadValue(ref reader, value.Bytes, field.Wire);
+                position = reader.Position;
+                yield return item;
             }
         }
     }
 
-    private static (int Number, WireType Wire) ReadTag(ByteReader reader) =>
+    private static (int Number, WireType Wire) ReadTag(ref WireReader reader) =>
         reader.Varint() is >= 8 and <= uint.MaxValue and var tag
             ? ((int)(tag >> 3), (WireType)(tag & 7))
             : throw new SchemaException("the record is not Protobuf: a field has an impossible number");
 
-    private static WireValue ReadValue(ByteReader reader, WireType wire, int depth = 0) => wire switch
-    {
-        WireType.Varint => new(wire, reader.Varint(), default),
-        WireType.Fixed64 => new(wire, BinaryPrimitives.ReadUInt64LittleEndian(reader.Take(8).Span), default),
-        WireType.Fixed32 => new(wire, BinaryPrimitives.ReadUInt32LittleEndian(reader.Take(4).Span), default),
-        WireType.Sized => new(wire, 0, reader.Take((long)reader.Varint())),
-        WireType.GroupStart => new(wire, 0, ReadGroup(reader, depth + 1)),
-        _ => throw new SchemaException($"the record is not Protobuf: a field has the wire type {(int)wire}"),
-    };
+    // The reader reads the given bytes, of which a value keeps a part.
+    private static WireValue ReadValue(ref WireReader reader, ReadOnlyMemory<byte> bytes, WireType wire, int depth = 0)
+        => wire switch
+        {
+            WireType.Varint => new(wire, reader.Varint(), default),
+            WireType.Fixed64 => new(wire, BinaryPrimitives.ReadUInt64LittleEndian(reader.Take(8)), default),
+            WireType.Fixed32 => new(wire, BinaryPrimitives.ReadUInt32LittleEndian(reader.Take(4)), default),
+            WireType.Sized => new(wire, 0, bytes[ReadSized(ref reader)]),
+            WireType.GroupStart => new(wire, 0, bytes[ReadGroup(ref reader, bytes, depth + 1)]),
+            _ => throw new SchemaException($"the record is not Protobuf: a field has the wire type {(int)wire}"),
+        };
 
-    private static ReadOnlyMemory<byte> ReadGroup(ByteReader reader, int depth)
+    private static Range ReadSized(ref WireReader reader)
+    {
+        var length = reader.Take((long)reader.Varint()).Length;
+        return (reader.Position - length)..reader.Position;
+    }
+
+    private static Range ReadGroup(ref WireReader reader, ReadOnlyMemory<byte> bytes, int depth)
     {
         SchemaLimits.CheckDepth(depth, "the record");
-        var start = reader.Rest;
+        var start = reader.Position;
         while (true)
         {
-            var length = start.Length - reader.Rest.Length;
-            var (_, wire) = ReadTag(reader);
+            var end = reader.Position;
+            var (_, wire) = ReadTag(ref reader);
             if (wire == WireType.GroupEnd)
             {
-                return start[..length];
+                return start..end;
             }
 
-            ReadValue(reader, wire, depth);
+            ReadValue(ref reader, bytes, wire, depth);
         }
     }
 }

@@ -27,7 +27,7 @@ public sealed partial class JaasFile
         // Java takes a URL too.
         var file = new JaasFile(
             path.StartsWith("file:", StringComparison.Ordinal) ? $"/{path["file:".Length..].TrimStart('/')}" : path);
-        file.Parse(PropertiesFile.ReadValue(file._path));
+        file.Parse(PropertiesFile.Read(file._path, RequireText));
         return file;
     }
 
@@ -58,6 +58,15 @@ public sealed partial class JaasFile
 
     [GeneratedRegex(@"\$\{[^}]+\}")]
     private static partial Regex SystemProperty();
+
+    // A comment may have any bytes.
+    private static string RequireText(string text)
+    {
+        var withoutComments = Token().Replace(
+            text, token => token.Groups["blank"].Success ? new('\n', token.ValueSpan.Count('\n')) : token.Value);
+        PropertiesFile.RequireText(withoutComments, line: 1);
+        return text.TrimEnd('\r', '\n');
+    }
 
     private void Parse(string text)
     {

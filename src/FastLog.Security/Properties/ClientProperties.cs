@@ -24,7 +24,7 @@ public static class ClientProperties
         ArgumentNullException.ThrowIfNull(environment);
         var properties = new Dictionary<string, string>(StringComparer.Ordinal);
         path ??= environment[FileVariable] as string;
-        foreach (var (key, value) in string.IsNullOrEmpty(path) ? [] : PropertiesFile.Read(path, out _))
+        foreach (var (key, value) in string.IsNullOrEmpty(path) ? [] : PropertiesFile.Read(path))
         {
             properties[key] = value;
         }

@@ -74,7 +74,7 @@ public sealed partial class ConfigProviders(Func<string, string?> find, Func<str
     }
 
     private static string FromFile(string path, string key) =>
-        PropertiesFile.Read(path, out _).LastOrDefault(pair => pair.Key == key).Value
+        PropertiesFile.Read(path).LastOrDefault(pair => pair.Key == key).Value
         ?? throw new FormatException($"{Quoted.Plain(path)} has no key {Quoted.Value(key)}");
 
     private static string FromDirectory(string path, string file) =>

@@ -15,36 +15,29 @@ public static class PropertiesFile
         return PropertiesParser.Parse(text);
     }
 
-    /// <summary>Reads a file: UTF-8, or UTF-16 with a byte-order mark; other bytes as Latin-1.</summary>
-    /// <param name="path">The file.</param>
-    /// <param name="warning">What its owner should know of how it was read, or null.</param>
+    /// <summary>Reads a file in UTF-8, or in the encoding that its byte-order mark names.</summary>
     /// <exception cref="FormatException">It cannot be read, is too large or malformed; the message names
     /// it.</exception>
-    public static IReadOnlyList<KeyValuePair<string, string>> Read(string path, out string? warning)
-    {
-        (var pairs, warning) = Read(path, (text, remark) => (PropertiesParser.Parse(text), remark));
-        warning ??= pairs.Count == 0 ? "it has no keys, so the defaults apply" : null;
-        warning = warning is null ? null : $"{Quoted.Plain(path)}: {warning}";
-        return pairs;
-    }
+    public static IReadOnlyList<KeyValuePair<string, string>> Read(string path) => Read(path, PropertiesParser.Parse);
 
     /// <summary>Reads a file that holds a single value, such as a password, without the end of its last line.</summary>
     /// <exception cref="FormatException">It cannot be read or is too large; the message names it.</exception>
-    public static string ReadValue(string path) => Read(path, (text, _) => text.TrimEnd('\r', '\n'));
+    public static string ReadValue(string path) => Read(path, text => RequireText(text.TrimEnd('\r', '\n'), line: 1));
 
-    private static TResult Read<TResult>(string path, Func<string, string?, TResult> parse)
+    /// <summary>Reads a file with a syntax of its own. The parser gives what is no comment to
+    /// <see cref="RequireText"/>.</summary>
+    /// <exception cref="FormatException">It cannot be read, is too large or malformed; the message names
+    /// it.</exception>
+    public static TResult Read<TResult>(string path, Func<string, TResult> parse)
     {
         try
         {
-            using var file = File.OpenRead(path);
-            var bytes = new byte[BytesMax + 1];
-            var length = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
-            if (length > BytesMax)
-            {
-                throw new FormatException($"the file is larger than {BytesMax} bytes");
-            }
-
-            return parse(PropertiesText.Decode(bytes.AsSpan(0, length), out var warning), warning);
+            using var reader = new StreamReader(path);
+            var text = new char[BytesMax + 1];
+            var length = reader.ReadBlock(text);
+            return length <= BytesMax
+                ? parse(new string(text, 0, length))
+                : throw new FormatException($"the file is larger than {BytesMax} bytes");
         }
         catch (FormatException e)
         {
@@ -59,4 +52,17 @@ public static class PropertiesFile
             throw new FormatException($"{Quoted.Plain(path)}: cannot be read: {Quoted.Plain(e.Message)}", e);
         }
     }
+
+    /// <summary>Refuses what the reader has made of bytes that are no text, so that no name or secret is changed
+    /// unnoticed. A NUL is what UTF-16 without its mark looks like.</summary>
+    /// <param name="text">A part of a file.</param>
+    /// <param name="line">The line on which it begins.</param>
+    public static string RequireText(string text, int line) =>
+        text.AsSpan().IndexOfAny('\uFFFD', '\0') is >= 0 and var at
+        ? throw new FormatException(
+            $"line {line + text.AsSpan(0, at).Count('\n')}: "
+            + (text[at] == '\0'
+                ? "a NUL character (expected a text in UTF-8, or in UTF-16 with a byte-order mark)"
+                : "a byte that is not UTF-8 (save the file as UTF-8, for example with iconv -f latin1 -t utf-8)"))
+        : text;
 }

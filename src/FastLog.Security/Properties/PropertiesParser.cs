@@ -24,10 +24,11 @@ internal static class PropertiesParser
             }
 
             logical.Clear();
+            PropertiesFile.RequireText(line, firstLine);
             while (EndsInContinuation(line) && i + 1 < lines.Length)
             {
                 logical.Append(line, 0, line.Length - 1);
-                line = lines[++i].TrimStart();
+                line = PropertiesFile.RequireText(lines[++i].TrimStart(), i + 1);
             }
 
             // A lone backslash at the very end of the file continues nothing.

@@ -87,11 +87,8 @@ public sealed class QuotaTable
             ?? Of(key, new(null, QuotaName.Default), null, clientId);
     }
 
-    /// <summary>Connections a second that may come from an address; null for any number.</summary>
-    public double? FindConnectionRate(IPAddress address) => FindRateOfHost(address, []);
-
-    /// <summary>The same for an address with names. Its own quota counts first, then the lowest of its names'.
-    /// </summary>
+    /// <summary>Connections a second that may come from an address; null for any number. Its own quota counts first,
+    /// then the lowest of its names'.</summary>
     internal double? FindRateOfHost(IPAddress address, IEnumerable<string> names)
     {
         ArgumentNullException.ThrowIfNull(address);

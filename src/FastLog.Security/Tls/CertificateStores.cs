@@ -122,7 +122,8 @@ internal static class CertificateStores
         return others;
     }
 
-    private static string TextOf(byte[] bytes) => PemText.Normalize(PemText.Decode(bytes));
+    private static string TextOf(byte[] bytes) =>
+        PemText.Normalize(new StreamReader(new MemoryStream(bytes)).ReadToEnd());
 
     // That byte is also a 0, with which a remark before the first certificate may begin.
     private static bool IsPkcs12(byte[] bytes) => bytes is [DerSequence, ..] && bytes.AsSpan().IndexOf("-BEGIN"u8) < 0;

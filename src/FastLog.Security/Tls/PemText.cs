@@ -1,51 +1,44 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.RegularExpressions;
 
 namespace FastLog.Security.Tls;
 
-/// <summary>Makes PEM as people have it into the strict form that .NET reads.</summary>
+/// <summary>Picks the certificates and private keys out of a PEM text.</summary>
 internal static partial class PemText
 {
-    /// <summary>The text of a file, in the encoding that its byte order mark names.</summary>
-    public static string Decode(byte[] bytes)
-    {
-        using var reader = new StreamReader(new MemoryStream(bytes));
-        return reader.ReadToEnd();
-    }
-
-    /// <summary>Its certificates and private keys; empty when it has none. They may be indented or in one line, have
-    /// headers, lack their padding, and have any number of dashes. What is commented out with # is left out.</summary>
+    /// <summary>Its certificates and private keys; empty when it has none. They may be indented, or stand in one line
+    /// as in Kafka's properties. What is commented out with # is left out.</summary>
     /// <exception cref="CryptographicException">One is damaged.</exception>
-    public static string Normalize(string text) => string.Concat(
-        from entry in Entry().Matches(Comment().Replace(text, ""))
-        let label = Blanks().Replace(entry.Groups["label"].Value, " ").Trim()
-        let isCertificate = label.EndsWith("CERTIFICATE", StringComparison.Ordinal)
-        where isCertificate || label.EndsWith("PRIVATE KEY", StringComparison.Ordinal)
-        select PemEncoding.WriteString(isCertificate ? "CERTIFICATE" : label, BytesOf(entry, isCertificate)) + "\n");
-
-    private static byte[] BytesOf(Match entry, bool isCertificate)
+    public static string Normalize(string text)
     {
-        var lines = entry.Groups["body"].Value.Split('\r', '\n').Where(line => !line.Contains(':'));
-        var base64 = Blanks().Replace(string.Concat(lines), "").TrimEnd('=');
-        try
+        var found = new StringBuilder();
+        foreach (var part in Start().Split(Comment().Replace(text, "")).Skip(1))
         {
-            var bytes = Convert.FromBase64String(base64.PadRight((base64.Length + 3) / 4 * 4, '='));
-            // OpenSSL's TRUSTED CERTIFICATE has more behind the certificate.
-            return isCertificate ? new AsnReader(bytes, AsnEncodingRules.BER).ReadEncodedValue().ToArray() : bytes;
+            var entry = PemEncoding.TryFind(part, out var fields)
+                ? (Label: part[fields.Label], Bytes: Convert.FromBase64String(part[fields.Base64Data]))
+                : throw new CryptographicException(
+                    "an entry in it is damaged: it needs five dashes around BEGIN and END, and only Base64 between");
+            if (entry.Label.EndsWith("CERTIFICATE", StringComparison.Ordinal))
+            {
+                // OpenSSL's TRUSTED CERTIFICATE has more behind the certificate.
+                AsnDecoder.TryReadEncodedValue(entry.Bytes, AsnEncodingRules.BER, out _, out _, out _, out var length);
+                found.AppendLine(PemEncoding.WriteString("CERTIFICATE", entry.Bytes.AsSpan(0, length)));
+            }
+            else if (entry.Label.EndsWith("PRIVATE KEY", StringComparison.Ordinal))
+            {
+                found.AppendLine(part[fields.Location]);
+            }
         }
-        catch (Exception e) when (e is FormatException or AsnContentException)
-        {
-            throw new CryptographicException($"a {(isCertificate ? "certificate" : "key")} in it is damaged", e);
-        }
+
+        return found.ToString();
     }
 
     [GeneratedRegex(@"^[ \t]*#[^\r\n]*", RegexOptions.Multiline)]
     private static partial Regex Comment();
 
-    [GeneratedRegex("-BEGIN(?<label>[^-]*)-+(?<body>.*?)-+END", RegexOptions.Singleline)]
-    private static partial Regex Entry();
-
-    [GeneratedRegex(@"\s+")]
-    private static partial Regex Blanks();
+    // The library passes over an entry that it cannot read, so it is given one entry at a time.
+    [GeneratedRegex("(?=-----BEGIN )|(?<!-)(?=-{1,4}BEGIN )")]
+    private static partial Regex Start();
 }

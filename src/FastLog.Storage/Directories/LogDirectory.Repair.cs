@@ -19,9 +19,6 @@ public sealed partial class LogDirectory
     public long HighWatermarkOfAbsent(TopicPartition partition) =>
         Checkpoints.HighWatermarks.Absent.GetValueOrDefault(partition);
 
-    /// <summary>Such a log is not missed: it was deleted, lies elsewhere, or is made anew.</summary>
-    public void ForgetStored(TopicPartition partition) => Checkpoints.StoredLogs.Forget(partition);
-
     /// <summary>The same, and on the disk at once: for logs that may come back under the same topic id.</summary>
     public void ForgetStoredDurably(IEnumerable<TopicPartition> partitions) => Guarded(() =>
     {

@@ -4,9 +4,9 @@ namespace FastLog.Storage;
 public sealed partial class LogDirectory
 {
     /// <summary>
-    /// Deletes the segments that retention lets go: see <see cref="PartitionLog.DeleteOldSegments"/>. The starts of all logs
-    /// it concerns are written at once, before the first file goes. For the broker's scheduler
-    /// (log.retention.check.interval.ms).
+    /// Deletes the oldest segments that retention.ms, retention.bytes or a log's start let go: whole ones, and only
+    /// below the high watermark. The starts of all logs that it concerns are written at once, before the first file
+    /// goes. For the broker's scheduler (log.retention.check.interval.ms).
     /// </summary>
     /// <param name="highWatermarks">The logs to look at with their high watermarks; only this directory's are.</param>
     /// <returns>How many segments went.</returns>

@@ -63,7 +63,7 @@ public interface IFile : IReadableFile, IDisposable
 
     /// <summary>Reads without waiting for the disk; false when the page cache lacks some of the bytes. A file that
     /// cannot tell just reads.</summary>
-    internal bool TryReadCached(long position, Span<byte> buffer, out int read)
+    bool TryReadCached(long position, Span<byte> buffer, out int read)
     {
         read = Read(position, buffer);
         return true;

@@ -123,9 +123,6 @@ public sealed partial class PartitionLog
     /// <inheritdoc cref="LogCuts.DeferLogStart"/>
     public Action DeferLogStart(long offset) => Cuts.DeferLogStart(offset);
 
-    /// <inheritdoc cref="LogRetention.DeleteOldSegments"/>
-    public int DeleteOldSegments(long highWatermark) => Retention.DeleteOldSegments(highWatermark);
-
     /// <inheritdoc cref="LogRetention.FindExpiredEnd"/>
     public long FindExpiredEnd(long firstOffset, long endOffset) => Retention.FindExpiredEnd(firstOffset, endOffset);
 

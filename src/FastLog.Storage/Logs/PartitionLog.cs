@@ -72,7 +72,7 @@ public sealed partial class PartitionLog
     public LogDamage Damage => Set.Damage;
 
     /// <summary>Looks for damage before a reader meets it.</summary>
-    public new LogScrub Scrub { get; }
+    public LogScrub Scrub { get; }
 
     /// <summary>Replaces damaged records.</summary>
     public PartitionRepair Repair { get; }

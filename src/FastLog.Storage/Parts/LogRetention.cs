@@ -13,20 +13,6 @@ internal readonly record struct RetentionPlan(long LogStartOffset, long CutsCoun
 /// </summary>
 internal sealed class LogRetention(SegmentSet set, LogProducers producers, LogRolls rolls, LogCuts cuts)
 {
-    /// <summary>
-    /// Deletes the oldest segments that retention.ms, retention.bytes or the log's start let go, whole ones and only below
-    /// the high watermark; of a log that is only compacted, those below its start. Also the active one, after a roll.
-    /// </summary>
-    /// <returns>How many segments went.</returns>
-    /// <exception cref="DiskException">The disk is full, or the directory failed and is offline.</exception>
-    public int DeleteOldSegments(long highWatermark)
-    {
-        if (FindOldSegments(highWatermark) is not { } plan)
-            return 0;
-        set.RunLocked(() => set.RaiseNotedStart(plan.LogStartOffset));
-        return RemoveOldSegments(plan);
-    }
-
     /// <summary>How far into a range retention would delete now if <see cref="SegmentSet.TieredEndOffset"/> let it.</summary>
     /// <exception cref="LogUnavailableException">KAFKA_STORAGE_ERROR.</exception>
     /// <exception cref="IOException">A segment cannot be read.</exception>

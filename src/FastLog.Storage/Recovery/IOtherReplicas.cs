@@ -3,12 +3,6 @@ namespace FastLog.Storage;
 /// <summary>What a damaged log asks of whoever replicates it. The log keeps none of the answers.</summary>
 internal interface IOtherReplicas
 {
-    /// <summary>Whether the partition has other replicas.</summary>
-    bool Exist { get; }
-
-    /// <summary>Whether they were asked for the damaged records, and all of them lack some.</summary>
-    bool LackRecordsToo { get; }
-
     /// <summary>Whether other replicas were given every committed record, and so can settle a doubt.</summary>
     bool HaveCopies { get; }
 
@@ -21,10 +15,6 @@ internal interface IOtherReplicas
 internal sealed class NoOtherReplicas : IOtherReplicas
 {
     public static NoOtherReplicas Instance { get; } = new();
-
-    public bool Exist => false;
-
-    public bool LackRecordsToo => false;
 
     public bool HaveCopies => false;
 

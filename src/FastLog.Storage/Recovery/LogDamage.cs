@@ -6,7 +6,7 @@ namespace FastLog.Storage;
 /// What an open log knows of records that it lacks. Whoever meets damage names its segment here, and
 /// <see cref="PartitionRepair.FindDamage"/> finds the offsets later. Each damaged place is logged once.
 /// </summary>
-public sealed partial class LogDamage
+public sealed class LogDamage
 {
     private readonly TopicPartition _partition;
     private readonly ILogger _logger;

@@ -6,7 +6,7 @@ namespace FastLog.Storage;
 /// What is to take the place of a segment's damaged ranges: batches of other replicas, gathered in the order of their
 /// offsets. <see cref="PartitionRepair.TryApply"/> puts them in.
 /// </summary>
-public sealed partial class SegmentPatch
+public sealed class SegmentPatch
 {
     // A longer range takes several patches.
     private const int SizeBytesMin = 1024 * 1024;

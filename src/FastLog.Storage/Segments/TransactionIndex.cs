@@ -262,13 +262,6 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
         }
     }
 
-    /// <summary>Makes sure that the file is open, if there is one, as long as the caller's reference lasts.</summary>
-    public void EnsureOpen()
-    {
-        lock (_lock)
-            LookUp();
-    }
-
     /// <summary>Closes the file; the next use opens it again.</summary>
     public void Dispose()
     {

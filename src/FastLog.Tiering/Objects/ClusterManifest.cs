@@ -21,7 +21,7 @@ namespace FastLog.Tiering.Objects;
 /// <param name="Settings">Other configs, quotas, ACLs and users.</param>
 /// <param name="ForgottenTopics">Topics in the store that metadata from a backup does not know.</param>
 [method: JsonConstructor]
-public sealed partial record ClusterManifest(
+public sealed record ClusterManifest(
     int Version,
     string ClusterId,
     long TimeMs,
@@ -135,7 +135,7 @@ public sealed partial record ClusterManifest(
 /// <param name="Id">Its id, by which snapshots and groups know it.</param>
 /// <param name="Logs">What each partition had uploaded; null unless it is tiered.</param>
 [method: JsonConstructor]
-public sealed partial record TopicManifest(
+public sealed record TopicManifest(
     string Name,
     int PartitionsCount,
     short ReplicationFactor,

@@ -14,9 +14,7 @@ namespace FastLog.Tiering.Objects;
 /// <param name="log">The log, which checks what it gives.</param>
 /// <param name="range">The range, below the last stable offset.</param>
 /// <param name="chunkBytes">How large a <see cref="Chunk"/> may get.</param>
-/// <param name="background">Where it goes on after a wait for a quota of its own.</param>
-public sealed partial class SegmentUpload(
-    PartitionLog log, SegmentRange range, int chunkBytes, BackgroundWork background)
+public sealed class SegmentUpload(PartitionLog log, SegmentRange range, int chunkBytes)
 {
     private const int PartBytesMax = 1024 * 1024;
 
@@ -128,7 +126,6 @@ public sealed partial class SegmentUpload(
         async Task<ReadOnlyMemory<byte>> NextPartAsync()
         {
             var part = await readAsync().ConfigureAwait(false);
-            await _paceAsync(part.Length).ConfigureAwait(false);
             _sentBytes += part.Length;
             return part;
         }

@@ -12,7 +12,7 @@ namespace FastLog.Tiering.Stores;
 /// <param name="root">The directory. It is never made here: where it is missing, a share may be.</param>
 /// <param name="files">Its file system.</param>
 /// <param name="holdsHistory">Whether the cluster knows of objects in it.</param>
-public sealed partial class DirectoryStore(string root, IFileSystem files, Func<bool>? holdsHistory = null)
+public sealed class DirectoryStore(string root, IFileSystem files, Func<bool>? holdsHistory = null)
     : IObjectStore
 {
     /// <summary>The empty file that tells a store from the empty directory on which a share is to be mounted.</summary>

@@ -5,7 +5,7 @@ namespace FastLog.Tiering.Stores;
 /// records. A store has no retries or timeouts of its own: <see cref="WatchedStore"/> adds both. Every failure is an
 /// <see cref="IOException"/>, after which a change may or may not have happened. Thread-safe.
 /// </summary>
-public partial interface IObjectStore : IDisposable
+public interface IObjectStore : IDisposable
 {
     /// <summary>Stores an object, whole or not at all. It is durable when this returns.</summary>
     /// <param name="name">Its name.</param>
@@ -19,8 +19,7 @@ public partial interface IObjectStore : IDisposable
         long sizeInBytes,
         uint crc,
         Func<Task<ReadOnlyMemory<byte>>> nextPartAsync,
-        CancellationToken cancellation) =>
-        ReleasedPuts.PutWithoutCrcAsync(this, name, sizeInBytes, crc, nextPartAsync, cancellation);
+        CancellationToken cancellation);
 
     /// <summary>Reads a small object whole.</summary>
     /// <exception cref="FileNotFoundException">There is no such object.</exception>

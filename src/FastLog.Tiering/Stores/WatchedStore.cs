@@ -20,7 +20,7 @@ public enum StoreRequest
 /// <param name="store">The store; it is disposed with this one.</param>
 /// <param name="stallMsMax">For how long a request may stand still.</param>
 /// <param name="time">The clock.</param>
-public sealed partial class WatchedStore(IObjectStore store, int stallMsMax, TimeProvider time) : IObjectStore
+public sealed class WatchedStore(IObjectStore store, int stallMsMax, TimeProvider time) : IObjectStore
 {
     // A store may take all bytes at once, and answer only when they are on its disks.
     private const int SyncedBytesPerMsMin = 10_000;

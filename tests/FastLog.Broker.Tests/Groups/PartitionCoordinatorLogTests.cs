@@ -24,7 +24,7 @@ public sealed class PartitionCoordinatorLogTests : IDisposable
     [Fact]
     public void A_log_that_ends_behind_its_last_batch_is_read_to_its_end()
     {
-        WithLog(log => Assert.Equal(Protocol.ErrorCode.None, log.Append(Batch(), guard: null, out _)));
+        WithLog(log => Assert.Equal(Protocol.ErrorCode.None, log.AppendAsync(Batch(), null).AsTask().Result.Error));
         foreach (var baseOffset in new[] { 3, 5 })
         {
             File.WriteAllBytes(Path.Combine(_scratch.Path, "t-0", $"{baseOffset:D20}.log"), []);

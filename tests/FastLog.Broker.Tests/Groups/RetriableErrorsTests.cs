@@ -92,11 +92,8 @@ public sealed class RetriableErrorsTests
 
         public bool IsFailed => false;
 
-        public ErrorCode Append(ReadOnlyMemory<byte> batch, TransactionGuard? guard, out long endOffset)
-        {
-            endOffset = EndOffset;
-            return ErrorCode.NotEnoughReplicas;
-        }
+        public ValueTask<(ErrorCode Error, long EndOffset)> AppendAsync(
+            ReadOnlyMemory<byte> batch, TransactionGuard? guard) => new((ErrorCode.NotEnoughReplicas, EndOffset));
 
         public bool TryWaitUntilDurable(IDurabilityWaiter waiter, long endOffset) =>
             ThreadPool.QueueUserWorkItem(_ => waiter.OnFailed(ErrorCode.NotEnoughReplicasAfterAppend));

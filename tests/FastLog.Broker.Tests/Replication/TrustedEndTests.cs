@@ -92,9 +92,8 @@ public sealed class TrustedEndTests : IAsyncLifetime
     ]);
 
     private void Append() => Assert.Equal(
-        ErrorCode.None,
-        Replica.Leading!.Replicate(
-            new(TestBatches.Make(10)), AppendOrigin.Client, guard: null, isAcksAll: false, write: null, out _));
+        AppendError.None,
+        Replica.Log.Append(new(TestBatches.Make(10)), AppendOrigin.Client, Replica.Leading!.LeaderEpoch).Error);
 
     private Task LoseLeaderAsync(int[] holders)
     {

@@ -37,7 +37,19 @@ internal sealed class TestNode(SimulatedFileSystem files, params string[] direct
         var config = ConfigOf(
             [$"log.dirs={string.Join(',', Directories)}", "log.flush.journal.bytes=1048576", .. Properties]);
         Clock = new ManualClock();
-        _node = await ClusterNode.StartAsync(config, files, Loggers, Clock);
+        var node = await ClusterNode.OpenAsync(config, files, Loggers, Clock);
+        try
+        {
+            await node.JoinAsync(default);
+            await node.ServeAsync(default);
+        }
+        catch
+        {
+            await node.DisposeAsync();
+            throw;
+        }
+
+        _node = node;
         return this;
     }
 
@@ -105,7 +117,8 @@ internal sealed class TestNode(SimulatedFileSystem files, params string[] direct
     public MetadataImage ReadImage()
     {
         var publisher = new MetadataPublisher(Node.ClusterId, _ => { });
-        new LogReplay(Node.LogDirectories[0].Find(MetadataLog.Partition)!, publisher).Run();
+        var log = Node.LogDirectories[0].Find(MetadataLog.Partition)!;
+        new LogReplay(log, publisher).RunTo(log.LogEndOffset);
         publisher.OnCaughtUp();
         return publisher.Current;
     }

@@ -65,7 +65,7 @@ public sealed class HttpConsoleTests
             sockets,
             new object(),
             new RecordingLogger(),
-            reader => Task.FromResult((reader.Name, reader.Password, reader.Address.ToString()) switch
+            guard: (reader, _) => Task.FromResult((reader.Name, reader.Password, reader.Address.ToString()) switch
             {
                 ("alice", "a:b", "127.0.0.1") => HttpAccess.Allowed,
                 ("bob", "b", _) => HttpAccess.Forbidden,

@@ -125,21 +125,10 @@ public sealed class TopicPatternFuzzTests
             }
 
             var name = string.Concat(Enumerable.Range(0, random.Next(7)).Select(_ => "abA1-"[random.Next(5)]));
-            var left = 1_000_000L;
-            Assert.True(pattern.TryMatch(name, ref left, out var isMatch), $"seed {seed}");
-            Assert.True(isMatch == pattern.Matches(name), $"seed {seed}: {text} on '{name}'");
-            var steps = 1_000_000 - left;
-            Assert.True(steps > 0, $"seed {seed}: {text} on '{name}' cost nothing");
-
-            var enough = steps;
-            Assert.True(pattern.TryMatch(name, ref enough, out isMatch), $"seed {seed}");
-            Assert.Equal(0, enough);
-            Assert.Equal(pattern.Matches(name), isMatch);
-
-            var tooFew = steps - 1;
-            Assert.False(pattern.TryMatch(name, ref tooFew, out isMatch), $"seed {seed}: {text} on '{name}'");
-            Assert.Equal(0, tooFew);
-            Assert.False(isMatch);
+            var (matcher, again) = (pattern.NewMatcher(), pattern.NewMatcher());
+            Assert.True(matcher.Matches(name) == again.Matches(name), $"seed {seed}: {text} on '{name}'");
+            Assert.True(matcher.StepsCount > 0, $"seed {seed}: {text} on '{name}' cost nothing");
+            Assert.Equal(matcher.StepsCount, again.StepsCount);
         }
     }
 
@@ -155,7 +144,11 @@ public sealed class TopicPatternFuzzTests
 
     private static int NamesWithin(TopicPattern pattern, IReadOnlyList<string> names)
     {
-        var left = 20_000_000L;
-        return names.TakeWhile(name => pattern.TryMatch(name, ref left, out _)).Count();
+        var matcher = pattern.NewMatcher();
+        return names.TakeWhile(name =>
+        {
+            matcher.Matches(name);
+            return matcher.StepsCount <= 20_000_000;
+        }).Count();
     }
 }

@@ -49,9 +49,9 @@ public sealed class BrokerDecisionTests
         var cluster = new TestCluster();
         var epoch = cluster.Image.FindBroker(1)!.Epoch;
 
-        var first = ControllerState.AllocateProducerIds(cluster.Image, 1, epoch);
+        var first = ControllerState.AllocateProducerIds(cluster.Image, 1, epoch, 0);
         cluster.Apply(first.Records);
-        var second = ControllerState.AllocateProducerIds(cluster.Image, 1, epoch);
+        var second = ControllerState.AllocateProducerIds(cluster.Image, 1, epoch, 0);
         cluster.Apply(second.Records);
 
         Assert.Equal(new ProducerIdBlock(ErrorCode.None, 0, 1000), first.Result);
@@ -81,8 +81,8 @@ public sealed class BrokerDecisionTests
         var cluster = new TestCluster();
         var epoch = cluster.Image.FindBroker(1)!.Epoch;
 
-        var stranger = ControllerState.AllocateProducerIds(cluster.Image, 7, epoch);
-        var earlier = ControllerState.AllocateProducerIds(cluster.Image, 1, epoch - 1);
+        var stranger = ControllerState.AllocateProducerIds(cluster.Image, 7, epoch, 0);
+        var earlier = ControllerState.AllocateProducerIds(cluster.Image, 1, epoch - 1, 0);
 
         Assert.Equal(ErrorCode.BrokerIdNotRegistered, stranger.Result.Error);
         Assert.Equal(ErrorCode.StaleBrokerEpoch, earlier.Result.Error);
@@ -98,7 +98,7 @@ public sealed class BrokerDecisionTests
         cluster.Apply([new MetadataRecord(record, 0)]);
 
         var decision =
-            ControllerState.AllocateProducerIds(cluster.Image, 1, cluster.Image.FindBroker(1)!.Epoch);
+            ControllerState.AllocateProducerIds(cluster.Image, 1, cluster.Image.FindBroker(1)!.Epoch, 0);
 
         Assert.Equal(ErrorCode.UnknownServerError, decision.Result.Error);
         Assert.Empty(decision.Records);

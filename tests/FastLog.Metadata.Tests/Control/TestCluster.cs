@@ -62,7 +62,7 @@ internal sealed class TestCluster
 
     public IReadOnlyList<CreatePartitionsResult> AddPartitions(bool validateOnly, params PartitionIncrease[] topics)
     {
-        var decision = ControllerState.CreatePartitions(Image, topics, validateOnly);
+        var decision = ControllerState.CreatePartitions(new(), Image, topics, validateOnly, mayChange: null);
         Apply(decision.Records);
         return decision.Result;
     }

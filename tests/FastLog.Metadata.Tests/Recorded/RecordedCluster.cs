@@ -51,7 +51,7 @@ internal sealed class RecordedCluster
                 BrokerEpoch = Image.FindBroker(id)!.Epoch,
                 OfflineLogDirs = { UuidText.Parse(words[2]) },
             }).Records,
-            "ids" => ControllerState.AllocateProducerIds(Image, id, Image.FindBroker(id)!.Epoch).Records,
+            "ids" => ControllerState.AllocateProducerIds(Image, id, Image.FindBroker(id)!.Epoch, 0).Records,
             "unregister" => _state.UnregisterBroker(Image, id, runningId: -1).Records,
             "assign" => Assign(id, UuidText.Parse(words[2]), Partition(words[3])),
             "alter" => Alter(id, words[2..]),

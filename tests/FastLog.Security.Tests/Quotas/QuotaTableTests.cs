@@ -74,9 +74,9 @@ public sealed class QuotaTableTests
             (new QuotaEntity(Ip: new("10.0.0.1")), QuotaKeys.ConnectionCreationRate, 5),
             (new QuotaEntity(Ip: QuotaName.Default), QuotaKeys.ConnectionCreationRate, 3),
         ]);
-        Assert.Equal(5, table.FindConnectionRate(IPAddress.Parse("10.0.0.1")));
-        Assert.Equal(3, table.FindConnectionRate(IPAddress.Parse("10.0.0.2")));
-        Assert.Null(QuotaTable.Empty.FindConnectionRate(IPAddress.Loopback));
+        Assert.Equal(5, table.FindRateOfHost(IPAddress.Parse("10.0.0.1"), []));
+        Assert.Equal(3, table.FindRateOfHost(IPAddress.Parse("10.0.0.2"), []));
+        Assert.Null(QuotaTable.Empty.FindRateOfHost(IPAddress.Loopback, []));
         Assert.False(table.HasClients);
     }
 

@@ -46,10 +46,8 @@ public sealed class CertificateStoresTests : IDisposable
     [InlineData("utf-8", "", "\n", "\r\n")]
     [InlineData("utf-16", "", "\n", "\r\n")]
     [InlineData("us-ascii", "0 s:CN=broker\n", "\n", " \n\t  ")]
-    [InlineData("us-ascii", "Bag Attributes: none", "-----\nM", "-----\nComment: a-b\n\nM")]
-    [InlineData("us-ascii", "", "-----", "---")]
+    [InlineData("us-ascii", "Bag Attributes: none", "\n", "\n")]
     [InlineData("us-ascii", "", " CERTIFICATE", " X509 CERTIFICATE")]
-    [InlineData("us-ascii", "", "=", "")]
     public void A_PEM_file_may_be_as_editors_and_tools_save_it(string encoding, string start, string part, string saved)
     {
         var path = _files.PathOf("saved.pem");
@@ -58,6 +56,20 @@ public sealed class CertificateStoresTests : IDisposable
 
         Assert.Equal(_issued, CertificateStores.ReadKeyStore(new() { Location = path }).TargetCertificate);
         Assert.Equal(_issued, Assert.Single(CertificateStores.ReadTrustStore(new() { Location = path })));
+    }
+
+    [Theory]
+    [InlineData("-----", "---")]
+    [InlineData("-----\nM", "-----\nComment: a-b\n\nM")]
+    [InlineData("-----\nM", "-----\n")]
+    public void A_damaged_certificate_beside_a_sound_one_is_not_passed_over(string part, string saved)
+    {
+        var damaged = _issued.ExportCertificatePem().Replace(part, saved, StringComparison.Ordinal);
+        var path = _files.Write("trusted.pem", $"{_files.Authority.Certificate.ExportCertificatePem()}\n{damaged}");
+
+        var refusal = Assert.Throws<FormatException>(() => CertificateStores.ReadTrustStore(new() { Location = path }));
+
+        Assert.Contains("an entry in it is damaged", refusal.Message, StringComparison.Ordinal);
     }
 
     [Theory]

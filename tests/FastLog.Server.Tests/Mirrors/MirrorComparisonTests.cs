@@ -186,7 +186,8 @@ public sealed class MirrorComparisonTests : TwoSites
         var (isAsked, topics) = (false, (await Here.DescribeAsync()).Topics);
         Here.Relay.Hold((api, _) => api == ApiKey.AlterMirror && (isAsked = true));
         var switching = MirrorSwitch.RunAsync(
-            Source.LinkTo(Here).Source, Site.MirrorName, topics, MirrorSwitch.Failover, new(), Wait.Timeout());
+            Source.LinkTo(Here).Source, Site.MirrorName, topics, MirrorSwitch.Failover, new(), TimeProvider.System,
+            Wait.Timeout());
         await Wait.UntilAsync(() => isAsked);
         Assert.Equal(2, await Here.CommittedAsync());
         Here.Relay.Release();

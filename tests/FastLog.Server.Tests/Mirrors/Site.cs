@@ -76,6 +76,7 @@ internal sealed class Site : IAsyncDisposable
         MirrorSwitch.Choose(await DescribeAsync(), topics),
         MirrorSwitch.Failover,
         new(),
+        TimeProvider.System,
         Wait.Timeout());
 
     public Task UntilCopiedAsync(long end, string topic = "t") => Wait.UntilAsync(async () =>

@@ -146,7 +146,14 @@ internal sealed class QuorumNode : SimulatedMachine, ILogListener
             }
 
             World.History.Note($"{Id} stores a snapshot up to {Wording.Of(end)}");
-            Feed(replica => replica.StoreSnapshot(end, values));
+            Feed(replica =>
+        {
+            if (replica.PrepareSnapshot(end, values) is { } write)
+            {
+                write();
+                replica.KeepSnapshot(end);
+            }
+        });
         });
     }
 

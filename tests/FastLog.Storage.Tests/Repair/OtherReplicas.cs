@@ -1,9 +1,4 @@
 namespace FastLog.Storage.Tests.Repair;
 
 /// <summary>The answers of a replica that a test puts beside a log.</summary>
-internal sealed record OtherReplicas(bool HaveCopies = false, bool MayRepairSoon = false) : IOtherReplicas
-{
-    public bool Exist => true;
-
-    public bool LackRecordsToo => false;
-}
+internal sealed record OtherReplicas(bool HaveCopies = false, bool MayRepairSoon = false) : IOtherReplicas;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using System.Text.Json;
 using FastLog.Security.Properties;
 
@@ -40,8 +39,7 @@ internal static class IssuerAnswer
         }
     }
 
-    private static JsonDocument Parse(byte[] body) =>
-        JsonDocument.Parse(Encoding.UTF8.GetString(body).TrimStart('\uFEFF'));
+    private static JsonDocument Parse(byte[] body) => JsonDocument.Parse(new MemoryStream(body));
 
     private static string? Find(JsonDocument answer, string name) =>
         answer.RootElement.ValueKind == JsonValueKind.Object && answer.RootElement.TryGetProperty(name, out var value)

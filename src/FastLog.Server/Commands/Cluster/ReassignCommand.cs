@@ -151,7 +151,8 @@ internal static class ReassignCommand
         CommandOutput.Write(reassignment, isJson, MovesOutput.WritePartitions, writer);
 
     private static ReassignmentFile Read(string path) =>
-        ReassignmentFile.Parse(path == "-" ? Console.In.ReadToEnd() : File.ReadAllText(path));
+        ReassignmentFile.Parse(
+            path == "-" ? new StreamReader(Console.OpenStandardInput()).ReadToEnd() : File.ReadAllText(path));
 
     private static async Task<Reassignment> PlanAsync(
         AdminClient admin,

@@ -39,6 +39,6 @@ internal static class SourceConfig
     }
 
     private static Dictionary<string, string>? Read(ParseResult parsed) => parsed.GetValue<string?>(Name) is { } path
-        ? PropertiesFile.Read(path, out _).Reverse().DistinctBy(property => property.Key).ToDictionary()
+        ? PropertiesFile.Read(path).Reverse().DistinctBy(property => property.Key).ToDictionary()
         : null;
 }

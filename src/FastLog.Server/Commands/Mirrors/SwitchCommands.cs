@@ -69,8 +69,8 @@ internal static class SwitchCommands
             var mirror =
                 await here.DescribeMirrorAsync(MirrorCommand.NameIn(parsed), cancellationToken).ConfigureAwait(false);
             var chosen = MirrorSwitch.Choose(mirror, parsed.GetValue(topics) ?? []);
-            var report = await MirrorSwitch
-                .RunAsync(here, mirror.Name, chosen, MirrorSwitch.Failover, progress, cancellationToken)
+            var report = await MirrorSwitch.RunAsync(
+                    here, mirror.Name, chosen, MirrorSwitch.Failover, progress, TimeProvider.System, cancellationToken)
                 .ConfigureAwait(false);
             var status = MirrorStatus.Of(mirror);
             return report with

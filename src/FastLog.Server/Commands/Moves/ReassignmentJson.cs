@@ -13,7 +13,7 @@ internal static class ReassignmentJson
     /// <exception cref="FormatException">The text is not such a file.</exception>
     public static List<Entry> Read(string text)
     {
-        using var document = ParseJson(text.TrimStart('\uFEFF'));
+        using var document = ParseJson(text);
         var root = new Node(document.RootElement, "$");
         root.Require(JsonValueKind.Object, $"an object such as {Example}");
         if (root.Field("version")?.Number("1") is not (null or 1) and var version)

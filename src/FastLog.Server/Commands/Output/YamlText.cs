@@ -1,5 +1,7 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using YamlDotNet.Core;
+using YamlDotNet.Core.Events;
 
 namespace FastLog.Server.Commands.Output;
 
@@ -7,38 +9,41 @@ namespace FastLog.Server.Commands.Output;
 internal static partial class YamlText
 {
     /// <summary>The document in block style, without the end of its last line.</summary>
-    public static string Of(JsonElement document) => string.Join('\n', Lines(document));
-
-    private static IEnumerable<string> Lines(JsonElement value) =>
-        Inline(value) is { } text ? [text]
-        : value.ValueKind == JsonValueKind.Array ? value.EnumerateArray().SelectMany(ItemLines)
-        : value.EnumerateObject().SelectMany(PropertyLines);
-
-    private static IEnumerable<string> ItemLines(JsonElement item) =>
-        Lines(item).Select((line, index) => (index == 0 ? "- " : "  ") + line);
-
-    private static IEnumerable<string> PropertyLines(JsonProperty property) => Inline(property.Value) is { } text
-        ? [$"{Scalar(property.Name)}: {text}"]
-        : Lines(property.Value).Select(line => $"  {line}").Prepend($"{Scalar(property.Name)}:");
-
-    // Null for what needs lines of its own.
-    private static string? Inline(JsonElement value) => value.ValueKind switch
+    public static string Of(JsonElement document)
     {
-        JsonValueKind.Object => value.GetPropertyCount() == 0 ? "{}" : null,
-        JsonValueKind.Array => value.EnumerateArray().All(item => item.ValueKind == JsonValueKind.Number)
-            ? $"[{string.Join(", ", value.EnumerateArray())}]"
-            : null,
-        JsonValueKind.String => Scalar(value.GetString()!),
-        _ => value.GetRawText(),
+        using var text = new StringWriter();
+        var emitter = new Emitter(text, EmitterSettings.Default.WithIndentedSequences().WithNewLine("\n"));
+        ParsingEvent[] events = [new StreamStart(), new DocumentStart(), .. EventsOf(document), new DocumentEnd(true)];
+        Array.ForEach(events, emitter.Emit);
+        return text.ToString().TrimEnd('\n');
+    }
+
+    private static IEnumerable<ParsingEvent> EventsOf(JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.Object =>
+        [
+            new MappingStart(),
+            .. value.EnumerateObject().SelectMany(one => EventsOf(one.Value).Prepend(ScalarOf(one.Name))),
+            new MappingEnd(),
+        ],
+        JsonValueKind.Array =>
+        [
+            new SequenceStart(default, default, isImplicit: true, StyleOf(value)),
+            .. value.EnumerateArray().SelectMany(EventsOf),
+            new SequenceEnd(),
+        ],
+        JsonValueKind.String => [ScalarOf(value.GetString()!)],
+        _ => [new Scalar(value.GetRawText())],
     };
 
-    private static string Scalar(string text) =>
-        PlainWord().IsMatch(text) ? text : $"\"{string.Concat(text.Select(Escape))}\"";
+    // Lists of brokers and partitions read best in one line.
+    private static SequenceStyle StyleOf(JsonElement list) =>
+        list.EnumerateArray().All(item => item.ValueKind == JsonValueKind.Number)
+            ? SequenceStyle.Flow
+            : SequenceStyle.Block;
 
-    private static string Escape(char c) =>
-        char.IsControl(c) || c is '\u2028' or '\u2029' or '\ufeff' or >= '\ufffe' ? $"\\u{(int)c:x4}"
-        : c is '"' or '\\' ? $"\\{c}"
-        : $"{c}";
+    private static Scalar ScalarOf(string text) => new(
+        default, default, text, PlainWord().IsMatch(text) ? ScalarStyle.Plain : ScalarStyle.DoubleQuoted, true, true);
 
     // A topic may be called "no" or "1e3", and has to stay a string.
     [GeneratedRegex(@"\A(?!(y|n|yes|no|on|off|true|false|null)\z)[a-z_/][a-z0-9_./-]*\z", RegexOptions.IgnoreCase)]

@@ -33,7 +33,7 @@ internal sealed class Profile(string name, string path, Dictionary<string, strin
     /// <exception cref="FormatException">It cannot be read.</exception>
     public void Load(string file)
     {
-        foreach (var (key, value) in PropertiesFile.Read(file, out _))
+        foreach (var (key, value) in PropertiesFile.Read(file))
         {
             properties[key] = value;
         }

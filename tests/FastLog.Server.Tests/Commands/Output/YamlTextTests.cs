@@ -26,8 +26,8 @@ public sealed class YamlTextTests
     [InlineData("null", "null")]
     [InlineData("1e3", "1e3")]
     [InlineData("a: b #c", "a: b #c")]
-    [InlineData("line\n", "line\\u000a")]
-    [InlineData("\"\\\U0001F600", "\\\"\\\\\U0001F600")]
+    [InlineData("line\n", "line\\n")]
+    [InlineData("\"\\\U0001F600", "\\\"\\\\\\U0001F600")]
     public void A_string_that_would_mean_something_else_is_quoted(string text, string quoted) =>
         Assert.Equal($"\"{quoted}\"", YamlText.Of(JsonSerializer.SerializeToElement(text)));
 }

@@ -1,4 +1,7 @@
-namespace FastLog.Iceberg.Values;
+using System.Text;
+using System.Text.Unicode;
+
+namespace FastLog.Schemas;
 
 /// <summary>Reads the primitives that Avro and Protobuf share. It trusts no length before it has the bytes.</summary>
 internal ref struct WireReader(ReadOnlySpan<byte> bytes, int start = 0)
@@ -11,13 +14,17 @@ internal ref struct WireReader(ReadOnlySpan<byte> bytes, int start = 0)
 
     public readonly ReadOnlySpan<byte> Rest => _bytes[Position..];
 
+    public static string Text(ReadOnlySpan<byte> utf8) => Utf8.IsValid(utf8)
+        ? Encoding.UTF8.GetString(utf8)
+        : throw new SchemaException("the record has a string that is not UTF-8");
+
     public static long Unzigzag(ulong value) => (long)(value >> 1) ^ -(long)(value & 1);
 
     public ReadOnlySpan<byte> Take(long count)
     {
         if ((ulong)count > (ulong)(_bytes.Length - Position))
         {
-            throw EndsEarly();
+            throw EndsEarly(count);
         }
 
         var taken = _bytes.Slice(Position, (int)count);
@@ -30,10 +37,10 @@ internal ref struct WireReader(ReadOnlySpan<byte> bytes, int start = 0)
         var value = 0UL;
         for (var shift = 0; ; shift += 7)
         {
-            var next = IsAtEnd ? throw EndsEarly() : _bytes[Position++];
+            var next = IsAtEnd ? throw EndsEarly(1) : _bytes[Position++];
             if (shift == 63 && next > 1)
             {
-                throw new InvalidDataException("the value has a number of more than 64 bits");
+                throw new SchemaException("the record has a number of more than 64 bits");
             }
 
             value |= (ulong)(next & 0x7F) << shift;
@@ -46,5 +53,6 @@ internal ref struct WireReader(ReadOnlySpan<byte> bytes, int start = 0)
 
     public long Zigzag() => Unzigzag(Varint());
 
-    private static InvalidDataException EndsEarly() => new("the value ends too early for its schema");
+    private readonly SchemaException EndsEarly(long count) =>
+        new($"the record ends too early: {count} bytes are expected, {Rest.Length} are left");
 }

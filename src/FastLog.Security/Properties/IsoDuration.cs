@@ -1,13 +1,14 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace FastLog.Client.Properties;
+namespace FastLog.Security.Properties;
 
 /// <summary>Reads the durations of ISO 8601 that Java reads: days, hours, minutes and seconds, each with a sign of its
 /// own, in either case. Months and years have no fixed length.</summary>
-internal static partial class IsoDuration
+public static partial class IsoDuration
 {
-    /// <summary>The duration, at most <see cref="TimeSpan.MaxValue"/>; null if it is malformed or negative.</summary>
+    /// <summary>The duration, at most <see cref="TimeSpan.MaxValue"/>; null if it is malformed, negative, or more
+    /// seconds than Java's long holds.</summary>
     public static TimeSpan? Parse(string text)
     {
         var match = Pattern().Match(text);
@@ -18,7 +19,7 @@ internal static partial class IsoDuration
 
         var seconds = (Number("d") * 86_400) + (Number("h") * 3_600) + (Number("m") * 60) + Number("s");
         seconds = text[0] == '-' ? -seconds : seconds;
-        return seconds < 0 ? null
+        return seconds < 0 || decimal.Floor(seconds) > long.MaxValue ? null
             : seconds >= long.MaxValue / TimeSpan.TicksPerSecond ? TimeSpan.MaxValue
             : TimeSpan.FromTicks((long)(seconds * TimeSpan.TicksPerSecond));
 

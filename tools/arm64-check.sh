@@ -1,1 +1,0 @@
-release/arm64-check.sh

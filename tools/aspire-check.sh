@@ -1,1 +1,0 @@
-release/aspire-check.sh

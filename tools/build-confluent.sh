@@ -1,1 +1,0 @@
-test-programs/build-confluent.sh

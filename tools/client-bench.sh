@@ -1,1 +1,0 @@
-../bench/scripts/clients.sh

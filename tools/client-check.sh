@@ -1,1 +1,0 @@
-release/client-check.sh

@@ -1,1 +1,0 @@
-release/deploy-check.sh

@@ -1,1 +1,0 @@
-faults/memory-limit.sh

@@ -1,1 +1,0 @@
-test-programs/unpack-kafka-go.sh

@@ -1,1 +1,0 @@
-release/upgrade-check.py
