@@ -121,13 +121,6 @@ formatter_findings() {
 # .editorconfig states the limit, but only editors read it.
 long_lines() { grep -HnE '^.{121}' "${new[@]}" | awk -F : '{ print $1 "(" $2 "): more than 120 columns" }'; }
 
-# has_released_type FOLDER 'namespace NAME;': such a type keeps its namespace when its file moves.
-has_released_type() {
-  local name=${2#namespace }
-  grep -lxF "$2" "$1"/*.cs | sed "s|.*/|^[a-z][a-z ]* ${name%;}.|; s|\.cs\$|\$|" |
-    grep -qf - tests/FastLog.Packages.Tests/Released/Members/*.txt
-}
-
 # Some folders share the namespace of one above, and their new files do too. The SDK's rule cannot allow that.
 stray_namespaces() {
   local path namespace below
@@ -136,7 +129,6 @@ stray_namespaces() {
     [[ $path == docs/* || $path != */*/*/* ]] && continue
     below=${below%/*}
     [[ $namespace == *".${below//\//.};" ]] && continue
-    has_released_type "${path%/*}" "$namespace" && continue
     grep -lxF "$namespace" "${path%/*}"/*.cs | grep -qvxFf <(printf '%s\n' "${new[@]}") ||
       echo "$path: the namespace does not end in .${below//\//.}, as the folder says"
   done

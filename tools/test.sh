@@ -11,7 +11,7 @@
 #   --long                  Also plants all mistakes, runs all seeds, rounds and kills, and lints afresh. As root,
 #                           one of these tests mounts loop devices and freezes their file systems for some seconds.
 #   --long=COMMIT           Runs those tests only in projects that changed since COMMIT, or directly use one that did.
-#   --except=JOB,...        Leaves out the tests of these rooms, or lint, so that machines can share a run.
+#   --except=JOB,...        Leaves out the tests of these projects, or lint, so that machines can share a run.
 #   --expected-skips=FILE   A skipped test fails the run, unless a line of FILE is the start of its name.
 #
 # --quick needs only the .NET SDK. The other runs install foreign clients and servers, and say so before they call
@@ -49,7 +49,7 @@ compile() {
       s/^ +([^ ]+) -> .*/built \1/'
 }
 
-# selects 'A|B': whether the tests of one of these rooms will run.
+# selects 'A|B': whether the tests of one of these projects will run.
 selects() { grep -qE "^tests/FastLog\.($1)(\.Tests)?/" <<<"$projects"; }
 
 # These tests run whole nodes or clients in their own process, and would spend seconds compiling each library again.

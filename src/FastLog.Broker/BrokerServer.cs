@@ -116,7 +116,7 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
     public BrokerHistory? History => _clients?.History;
 
     /// <summary>Finds what limits the broker; null on a node that is only a controller.</summary>
-    internal CapacityService? Capacity => _clients?.Capacity;
+    public CapacityService? Capacity => _clients?.Capacity;
 
     /// <summary>What bounds the state of clients, if anything does; for tests.</summary>
     internal StateBudget? Budget => _clients?.Budget;
@@ -131,13 +131,13 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
     public RegistryAccess? Registry => _clients?.Registry;
 
     /// <summary>What the syncs of mirrors use; null on a node that is only a controller.</summary>
-    internal SyncAccess? Syncs => _clients?.Syncs;
+    public SyncAccess? Syncs => _clients?.Syncs;
 
     /// <summary>The certificates of <c>http.listeners</c>; null without an HTTPS address.</summary>
     public TlsServerChannels? HttpTls => _channels.Of(HttpEndPoint.ListenerName) as TlsServerChannels;
 
     /// <summary>The keys that the tokens of single sign-on are signed with; null when that is off.</summary>
-    internal KeySetSource? SignOnKeys => _logins.SignOn?.Keys;
+    public KeySetSource? SignOnKeys => _logins.SignOn?.Keys;
 
     /// <summary>This node's way to the active controller; for tests.</summary>
     internal IControllerChannel Channel => _node.Channel;
@@ -171,7 +171,7 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
         Readers is { } readers ? (name, password, address) => readers.CheckAsync(name, password, null, address) : null;
 
     /// <summary>The same for readers who may show a certificate.</summary>
-    internal ClusterReaders? Readers =>
+    public ClusterReaders? Readers =>
         _config.AreMetricsOpen ? null : new ClusterReaders(_authorizer, _logins, () => _node.Config, _time);
 
     /// <summary>

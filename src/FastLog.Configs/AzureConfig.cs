@@ -4,7 +4,7 @@ using FastLog.Security;
 namespace FastLog.Configs;
 
 /// <summary>How a broker reaches Azure Blob Storage. The operator names one way to log in; none is guessed.</summary>
-internal sealed record AzureConfig
+public sealed record AzureConfig
 {
     public const string EndpointKey = "fastlog.remote.storage.azure.endpoint";
     public const string AccountKey = "fastlog.remote.storage.azure.account.key";

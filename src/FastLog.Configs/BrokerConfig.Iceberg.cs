@@ -4,5 +4,5 @@ namespace FastLog.Configs;
 public sealed partial record BrokerConfig
 {
     /// <summary>The keys below <c>iceberg</c>.</summary>
-    internal IcebergConfig Iceberg { get; init; } = new();
+    public IcebergConfig Iceberg { get; init; } = new();
 }

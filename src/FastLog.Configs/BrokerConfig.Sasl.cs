@@ -18,12 +18,12 @@ public sealed partial record BrokerConfig
     public required DelegationTokenConfig DelegationTokens { get; init; }
 
     /// <summary>The console's single sign-on; null when it is off.</summary>
-    internal SignOnConfig? SignOn { get; init; }
+    public SignOnConfig? SignOn { get; init; }
 
     /// <summary>Whether the listeners ask clients who they are, by a login or by a certificate.</summary>
     /// <remarks>Certificates that only other nodes show hide nothing while a listener serves the whole network without
     /// any. They do if clients share the listener of the nodes.</remarks>
-    internal bool IdentifiesClients
+    public bool IdentifiesClients
     {
         get
         {

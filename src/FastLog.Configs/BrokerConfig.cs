@@ -105,7 +105,7 @@ public sealed partial record BrokerConfig
     public required IReadOnlyDictionary<IPAddress, int> ConnectionsPerIpMaxOverrides { get; init; }
 
     /// <summary>The entries of <c>max.connections.per.ip.overrides</c> that name a host.</summary>
-    internal IReadOnlyDictionary<string, int> ConnectionsPerHostMaxOverrides { get; init; } =
+    public IReadOnlyDictionary<string, int> ConnectionsPerHostMaxOverrides { get; init; } =
         FrozenDictionary<string, int>.Empty;
 
     /// <summary><c>connections.max.idle.ms</c>; negative means for ever.</summary>
@@ -149,13 +149,13 @@ public sealed partial record BrokerConfig
     public required int FlushBackoffMs { get; init; }
 
     /// <summary><c>log.disk.bytes.per.second</c>; 0 if unknown.</summary>
-    internal long DiskBytesPerSecond { get; init; }
+    public long DiskBytesPerSecond { get; init; }
 
     /// <summary><c>log.disk.iops</c>; 0 if unknown.</summary>
-    internal long DiskIops { get; init; }
+    public long DiskIops { get; init; }
 
     /// <summary><c>log.flush.latency.max.ms</c>.</summary>
-    internal int FlushLatencyMsMax { get; init; }
+    public int FlushLatencyMsMax { get; init; }
 
     /// <summary>log.cache.tail.bytes: how much of a segment's synced end stays in the page cache.</summary>
     public required int CachedTailBytes { get; init; }
@@ -236,7 +236,7 @@ public sealed partial record BrokerConfig
 
     /// <summary>The configuration of the same machine with other values.</summary>
     /// <exception cref="ConfigException">A value cannot be used with the others.</exception>
-    internal BrokerConfig With(BrokerConfigValues values) => BrokerConfigReader.Read(values, MachineHostName);
+    public BrokerConfig With(BrokerConfigValues values) => BrokerConfigReader.Read(values, MachineHostName);
 }
 
 /// <summary>A configuration and what its owner should know about it.</summary>

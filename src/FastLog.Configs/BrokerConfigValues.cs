@@ -53,13 +53,13 @@ public sealed class BrokerConfigValues
     internal IReadOnlyDictionary<string, string> Written { get; private init; } = None;
 
     /// <summary>The defaults that count in place of the catalogue's on this node.</summary>
-    internal IReadOnlyDictionary<string, string> OwnDefaults { get; private init; } = None;
+    public IReadOnlyDictionary<string, string> OwnDefaults { get; private init; } = None;
 
     /// <summary>The values set at run time that were left out, this broker's first.</summary>
-    internal IReadOnlyList<UnusableConfig> Unusable { get; private init; } = [];
+    public IReadOnlyList<UnusableConfig> Unusable { get; private init; } = [];
 
     /// <summary>Those of them that would count, because no usable value overrides them.</summary>
-    internal IEnumerable<UnusableConfig> Missed => Unusable.Where(one => !_layers.Any(
+    public IEnumerable<UnusableConfig> Missed => Unusable.Where(one => !_layers.Any(
         layer => layer.Source <= one.Source && layer.Values.ContainsKey(StrongestSynonymOf(one.Name))));
 
     /// <summary>All that is set, in the file or at run time.</summary>
@@ -240,7 +240,7 @@ public sealed class BrokerConfigValues
 
     /// <summary>The same as <see cref="WithDynamic"/>, knowing which stored values were left out.</summary>
     /// <exception cref="ConfigException">A value is of another type, or not allowed.</exception>
-    internal BrokerConfigValues WithStored(
+    public BrokerConfigValues WithStored(
         IReadOnlyDictionary<string, string> forAllBrokers,
         IReadOnlyDictionary<string, string> forThisBroker,
         IEnumerable<UnusableConfig> unusable) =>
@@ -254,7 +254,7 @@ public sealed class BrokerConfigValues
 
     /// <summary>A value from elsewhere, with its placeholders filled by this node's config providers.</summary>
     /// <exception cref="FormatException">One cannot be filled; the message holds no secret.</exception>
-    internal string FillPlaceholders(string key, string value) =>
+    public string FillPlaceholders(string key, string value) =>
         Written.ContainsKey(ConfigProviders.Key) || !ConfigProviders.HasPlaceholder(value)
             ? new ConfigProviders(Written.GetValueOrDefault, Environment.GetEnvironmentVariable).Fill(key, value)
             : throw new FormatException(

@@ -33,18 +33,18 @@ public static class ClientMetricsConfig
     }
 
     /// <summary>Judges each of a subscription's values.</summary>
-    internal static StoredValues OwnValuesOf(IReadOnlyDictionary<string, string> stored) =>
+    public static StoredValues OwnValuesOf(IReadOnlyDictionary<string, string> stored) =>
         new(Catalog, stored, ConfigSource.ClientMetrics);
 
     /// <summary>What a checked value of <c>match</c> asks for. Of two patterns for one trait the last counts, as in
     /// Kafka.</summary>
-    internal static List<ClientMatch> MatchesOf(string list) =>
+    public static List<ClientMatch> MatchesOf(string list) =>
     [
         .. Words(list).GroupBy(pair => pair.Split('=')[0].Trim())
             .Select(same => ClientMatch.TryParse(same.Last())).OfType<ClientMatch>(),
     ];
 
     /// <summary>The items of a value that is a list.</summary>
-    internal static string[] Words(string list) =>
+    public static string[] Words(string list) =>
         JavaText.Trim(list).Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 }

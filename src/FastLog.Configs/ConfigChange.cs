@@ -27,7 +27,7 @@ public sealed record ConfigChange(string Name, string? Before, string? After, Co
     /// <param name="before">What was given before.</param>
     /// <param name="after">What is given now.</param>
     /// <param name="inForce">What is in force now.</param>
-    internal static IReadOnlyList<ConfigChange> Between(
+    public static IReadOnlyList<ConfigChange> Between(
         BrokerConfigValues before, BrokerConfigValues after, BrokerConfigValues inForce) =>
     [
         .. from definition in BrokerConfigDefinitions.All

@@ -88,11 +88,11 @@ public static class GroupConfig
             (int)Number(broker, overrides, "streams.initial.rebalance.delay.ms"));
 
     /// <summary>Judges each of a group's own values.</summary>
-    internal static StoredValues OwnValuesOf(IReadOnlyDictionary<string, string> stored) =>
+    public static StoredValues OwnValuesOf(IReadOnlyDictionary<string, string> stored) =>
         new(Catalog, stored, ConfigSource.Group);
 
     /// <summary>Null when a group's own values may change so. What was wrong before is no reason against it.</summary>
-    internal static string? WhyNotChanged(
+    public static string? WhyNotChanged(
         BrokerConfigValues broker,
         IReadOnlyDictionary<string, string> before,
         IReadOnlyDictionary<string, string> after)

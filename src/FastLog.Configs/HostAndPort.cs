@@ -14,7 +14,7 @@ public sealed record HostAndPort(string Host, int Port)
             : string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");
 
     /// <summary>Reads addresses with commas between them; null when one is none.</summary>
-    internal static List<HostAndPort>? TryParseList(string text)
+    public static List<HostAndPort>? TryParseList(string text)
     {
         var parts = text.Split(',', StringSplitOptions.TrimEntries);
         var addresses = parts.Select(TryParse).OfType<HostAndPort>().ToList();

@@ -3,7 +3,7 @@ using FastLog.Security;
 namespace FastLog.Configs;
 
 /// <summary>Where a process writes Iceberg tables, and how much of the machine it may take for that.</summary>
-internal sealed record IcebergConfig
+public sealed record IcebergConfig
 {
     public const string WriterKey = "iceberg.writer.enable";
     public const string CpusKey = "iceberg.writer.cpus";

@@ -10,13 +10,13 @@ namespace FastLog.Configs;
 public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
 {
     /// <summary>What <c>queued.max.request.bytes=-1</c> stands for without a limit.</summary>
-    internal const long QueuedBytesMax = 1024 * MiB;
+    public const long QueuedBytesMax = 1024 * MiB;
 
     internal const string QueuedKey = "queued.max.request.bytes";
 
     /// <summary>The client id of a restore. It brings limits on batches back as they were, also those that
     /// <see cref="WhyBatchesDoNotFit"/> would refuse: the records matter more.</summary>
-    internal const string RestoreClientId = "fastlog-restore";
+    public const string RestoreClientId = "fastlog-restore";
 
     private const string RequestKey = "socket.request.max.bytes";
     private const string ConnectionsKey = "max.connections";
@@ -124,7 +124,7 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
     /// <param name="config">The node's configuration.</param>
     /// <param name="key">A key of a topic or a broker; only the two that limit batches are judged.</param>
     /// <param name="value">Its new value.</param>
-    internal static string? WhyBatchesDoNotFit(BrokerConfig config, string key, string? value)
+    public static string? WhyBatchesDoNotFit(BrokerConfig config, string key, string? value)
     {
         if (key is not ("max.message.bytes" or "message.max.bytes") || !config.IsBroker || !IsChosen(config, RequestKey)
             || !int.TryParse(value, CultureInfo.InvariantCulture, out var bytes) || bytes == int.MaxValue
@@ -150,10 +150,10 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
     }
 
     /// <summary>Whether it is the memory that limits connections, and not a key that somebody has set.</summary>
-    internal static bool LimitsConnections(BrokerConfig config) => IsChosen(config, ConnectionsKey);
+    public static bool LimitsConnections(BrokerConfig config) => IsChosen(config, ConnectionsKey);
 
     /// <summary>The keys that get another default on this machine even without a limit, with that default.</summary>
-    internal Dictionary<string, string> MachineKeysFor(BrokerConfig config)
+    public Dictionary<string, string> MachineKeysFor(BrokerConfig config)
     {
         var usualBytes = NumberOf(BrokerConfigDefinitions.Catalog[TailCacheKey].Default);
         var directoriesCount = config.LogDirs.Count;
@@ -179,7 +179,7 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
     }
 
     /// <summary>Names the bounds of memory if some are set and together they exceed the heap; otherwise null.</summary>
-    internal static string? WhyBoundsExceed(long heapBytes, BrokerConfig config)
+    public static string? WhyBoundsExceed(long heapBytes, BrokerConfig config)
     {
         (string Key, long Bytes, int Count)[] bounds =
         [

@@ -8,7 +8,7 @@ namespace FastLog.Configs;
 /// <param name="BackoffMs"><c>fastlog.share.retry.backoff.ms</c>.</param>
 /// <param name="BackoffMsMax"><c>fastlog.share.retry.backoff.max.ms</c>.</param>
 /// <param name="WaitingMax">How many records may wait for a retry beyond the limit of record locks.</param>
-internal sealed record PatientRetries(int DeliveriesMax, int BackoffMs, int BackoffMsMax, int WaitingMax)
+public sealed record PatientRetries(int DeliveriesMax, int BackoffMs, int BackoffMsMax, int WaitingMax)
 {
     /// <summary>
     /// The pauses are 1, 2, 4, 8 and 16 s, and then 24 times 25 s: 631 s in all. The waiting records of a partition are

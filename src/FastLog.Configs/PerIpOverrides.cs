@@ -4,7 +4,7 @@ using FastLog.Configs.Spelling;
 namespace FastLog.Configs;
 
 /// <summary>Reads <c>max.connections.per.ip.overrides</c>: <c>address:count</c>, separated by commas.</summary>
-internal static class PerIpOverrides
+public static class PerIpOverrides
 {
     public const string Key = "max.connections.per.ip.overrides";
 

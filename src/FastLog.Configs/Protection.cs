@@ -5,7 +5,7 @@ namespace FastLog.Configs;
 /// where its owner thinks that it is not. A value that asks for nothing, an empty one or Kafka's default, is
 /// no such thing.
 /// </summary>
-internal static class Protection
+public static class Protection
 {
     /// <summary>What Bitnami's image and chart write into sasl.enabled.mechanisms for everybody.</summary>
     public const string BitnamiMechanisms = "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512";

@@ -3,7 +3,7 @@ using System.Net;
 namespace FastLog.Configs;
 
 /// <summary>A range of client addresses that lies in one rack.</summary>
-internal sealed record RackNetwork(string Rack, IPNetwork Network)
+public sealed record RackNetwork(string Rack, IPNetwork Network)
 {
     public const string Key = "fastlog.client.racks";
 

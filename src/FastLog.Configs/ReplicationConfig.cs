@@ -13,7 +13,7 @@ public sealed record ReplicationConfig
     public const string RackAwareSelector = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
 
     /// <summary>The keys of the rates that moves of replicas are held to.</summary>
-    internal static string[] ThrottleKeys { get; } =
+    public static string[] ThrottleKeys { get; } =
     [
         "leader.replication.throttled.rate", "follower.replication.throttled.rate",
         "replica.alter.log.dirs.io.max.bytes.per.second",

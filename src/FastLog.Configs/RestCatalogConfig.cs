@@ -4,7 +4,7 @@ namespace FastLog.Configs;
 
 /// <summary>An Iceberg REST catalog, with at most one way to log in.</summary>
 /// <param name="Url"><see cref="UrlKey"/>: what precedes <c>/v1</c>.</param>
-internal sealed record RestCatalogConfig(Uri Url)
+public sealed record RestCatalogConfig(Uri Url)
 {
     public const string UrlKey = "iceberg.catalog.url";
     public const string WarehouseKey = "iceberg.catalog.warehouse";

@@ -32,8 +32,8 @@ public sealed record ShareGroupSettings(
     public DeadLetterQueue? DeadLetterQueue { get; init; }
 
     /// <summary>Whether the group has set <c>share.isolation.level</c>, so that its members have no say.</summary>
-    internal bool HasOwnIsolation { get; init; }
+    public bool HasOwnIsolation { get; init; }
 
     /// <summary>What holds for the records of patient members instead.</summary>
-    internal PatientRetries Patient { get; init; } = PatientRetries.Default;
+    public PatientRetries Patient { get; init; } = PatientRetries.Default;
 }

@@ -12,7 +12,7 @@ namespace FastLog.Configs;
 /// <param name="SessionMsMax">How long a session lasts at most.</param>
 /// <param name="Listener">The listener to which the console shows its users' access tokens.</param>
 /// <param name="Mechanism">That listener's OAUTHBEARER, which decides whose a token is.</param>
-internal sealed record SignOnConfig(
+public sealed record SignOnConfig(
     string Issuer,
     Uri BaseUrl,
     string ClientId,

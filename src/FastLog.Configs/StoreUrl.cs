@@ -75,7 +75,7 @@ public abstract record StoreUrl
     /// <param name="Account">The name of its storage account.</param>
     /// <param name="Name">Its name.</param>
     /// <param name="Prefix">What the names of all blobs begin with: nothing, or a path that ends with a slash.</param>
-    internal sealed record Container(string Account, string Name, string Prefix) : StoreUrl
+    public sealed record Container(string Account, string Name, string Prefix) : StoreUrl
     {
         public const string Form = "azure://ACCOUNT/CONTAINER/PREFIX";
     }

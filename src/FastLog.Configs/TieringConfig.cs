@@ -25,7 +25,7 @@ public sealed record TieringConfig
     public S3Config S3 { get; init; } = new();
 
     /// <summary>The keys below <c>fastlog.remote.storage.azure</c>.</summary>
-    internal AzureConfig Azure { get; init; } = new();
+    public AzureConfig Azure { get; init; } = new();
 
     /// <summary><see cref="CacheKey"/>.</summary>
     public required long CacheBytes { get; init; }

@@ -88,15 +88,15 @@ public sealed class TopicConfig
 
     /// <summary>The configuration of a topic that exists. No value makes this fail: see <see cref="StandIn"/>.
     /// </summary>
-    internal static TopicConfig OfStored(BrokerConfigValues broker, IReadOnlyDictionary<string, string> stored) =>
+    public static TopicConfig OfStored(BrokerConfigValues broker, IReadOnlyDictionary<string, string> stored) =>
         new(broker, OwnValuesOf(stored));
 
     /// <summary>Judges each of a topic's own values.</summary>
-    internal static StoredValues OwnValuesOf(IReadOnlyDictionary<string, string> stored) =>
+    public static StoredValues OwnValuesOf(IReadOnlyDictionary<string, string> stored) =>
         new(TopicConfigDefinitions.Catalog, stored, ConfigSource.Topic);
 
     /// <summary>Null when a topic's own values may change so. What was wrong before is no reason against it.</summary>
-    internal static string? WhyNotChanged(
+    public static string? WhyNotChanged(
         BrokerConfigValues broker,
         IReadOnlyDictionary<string, string> before,
         IReadOnlyDictionary<string, string> after)

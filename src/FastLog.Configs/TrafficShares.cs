@@ -7,7 +7,7 @@ namespace FastLog.Configs;
 /// </summary>
 /// <param name="QueuedBytes">Requests that were taken, and their answers. Arriving requests have half as much again.
 /// </param>
-internal readonly record struct TrafficShares(long QueuedBytes)
+public readonly record struct TrafficShares(long QueuedBytes)
 {
     /// <summary>What a pending request holds beside its bytes: its response, and the objects that wait with it.
     /// </summary>

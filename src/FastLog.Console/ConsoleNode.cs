@@ -29,11 +29,11 @@ public sealed record ConsoleNode(
     public TlsServerChannels? Tls { get; init; }
 
     /// <summary>Checks the cluster's health as a client; null when the host program has no such checks.</summary>
-    internal Func<ClientOptions, CancellationToken, Task<IReadOnlyList<HealthRow>>>? CheckCluster { get; init; }
+    public Func<ClientOptions, CancellationToken, Task<IReadOnlyList<HealthRow>>>? CheckCluster { get; init; }
 
     /// <summary>The keys with which the node checks the tokens of single sign-on; null when the host program does not
     /// share them.</summary>
-    internal Func<KeySetSource>? SigningKeys { get; init; }
+    public Func<KeySetSource>? SigningKeys { get; init; }
 
     internal bool IsReadOnly => Config.HttpConsoleMode == "read-only";
 

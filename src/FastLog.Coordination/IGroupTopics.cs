@@ -21,12 +21,12 @@ public interface IGroupTopics
 
     /// <summary>Kafka's hash of one of these topics. By default its replicas have no racks.</summary>
     /// <param name="topic">The topic.</param>
-    internal long HashOf(GroupTopic topic) => MetadataHash.OfTopic(topic, _ => []);
+    long HashOf(GroupTopic topic) => MetadataHash.OfTopic(topic, _ => []);
 
     /// <summary>The racks in which consumers can read a partition while all brokers run.</summary>
     /// <param name="topicId">Id of a topic.</param>
     /// <param name="index">One of its partitions.</param>
-    internal IEnumerable<string> ServingRacksOf(Guid topicId, int index) => [];
+    IEnumerable<string> ServingRacksOf(Guid topicId, int index) => [];
 }
 
 /// <summary>A topic as groups see it.</summary>

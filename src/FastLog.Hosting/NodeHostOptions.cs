@@ -26,5 +26,5 @@ public sealed record NodeHostOptions
     internal long? HeapBytes { get; init; }
 
     /// <summary>The checks of <c>fastlog cluster health</c>, which the console runs as its user.</summary>
-    internal Func<ClientOptions, CancellationToken, Task<IReadOnlyList<HealthCheck>>>? CheckCluster { get; init; }
+    public Func<ClientOptions, CancellationToken, Task<IReadOnlyList<HealthCheck>>>? CheckCluster { get; init; }
 }

@@ -65,13 +65,13 @@ public sealed record NetworkOptions
 
     /// <summary>The part of <see cref="QueuedBytesMax"/> that is for writes and for the requests of nodes, so that
     /// answers which nobody reads cannot hold those up; 0 if all requests share the whole.</summary>
-    internal long WriteBytesMax { get; init; }
+    public long WriteBytesMax { get; init; }
 
     /// <summary>What a pending request counts beside its bytes, for the objects that wait with it.</summary>
-    internal int RequestOverheadBytes { get; init; }
+    public int RequestOverheadBytes { get; init; }
 
     /// <summary>The large buffers of all connections: half for receiving, and half for sending.</summary>
-    internal long BufferBytesMax { get; init; } = 1024L * 1024 * 1024;
+    public long BufferBytesMax { get; init; } = 1024L * 1024 * 1024;
 
     /// <summary>Throws <see cref="ArgumentOutOfRangeException"/> for values that nothing could work with.</summary>
     internal void Check()

@@ -5,7 +5,7 @@ namespace FastLog.Operations;
 
 /// <summary>What limits each broker. A broker that cannot say has no figures, and its summary gives the reason.
 /// </summary>
-internal sealed record ClusterCapacity(IReadOnlyList<BrokerCapacity> Brokers)
+public sealed record ClusterCapacity(IReadOnlyList<BrokerCapacity> Brokers)
 {
     private const int AnswerSecondsMax = 5;
 

@@ -13,7 +13,7 @@ public static class InternalTopics
     public const string Schemas = "_schemas";
 
     internal const string TransactionState = "__transaction_state";
-    internal const string Tables = "_fastlog_tables";
+    public const string Tables = "_fastlog_tables";
 
     private static readonly Dictionary<string, string> Contents = new()
     {

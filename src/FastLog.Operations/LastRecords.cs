@@ -24,7 +24,7 @@ public static class LastRecords
 
     /// <summary>The same, counting only the records within a range of time. That can take long, so
     /// <paramref name="onRead"/> hears how many offsets each fetch has searched.</summary>
-    internal static async Task<Dictionary<TopicAndPartition, long>> FindWithinAsync(
+    public static async Task<Dictionary<TopicAndPartition, long>> FindWithinAsync(
         ConsumerOptions options,
         IReadOnlyDictionary<TopicAndPartition, (long First, long End)> ranges,
         long count,

@@ -9,7 +9,7 @@ namespace FastLog.Operations;
 /// <param name="Offset">The transaction's first offset, which is the last stable offset.</param>
 /// <param name="HidesRecords">Whether records of other producers may lie behind it. Without them, the reader gets all
 /// that is committed.</param>
-internal sealed record OpenTransaction(TopicAndPartition Partition, long Offset, bool HidesRecords)
+public sealed record OpenTransaction(TopicAndPartition Partition, long Offset, bool HidesRecords)
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(50);
 

@@ -16,7 +16,7 @@ public sealed record PartitionDeletion(
 {
     /// <summary>Whether the partition has records, and none of them stays.</summary>
     [JsonInclude]
-    internal bool AllRecords => StartOffset < EndOffset && NewStartOffset >= EndOffset;
+    public bool AllRecords => StartOffset < EndOffset && NewStartOffset >= EndOffset;
 }
 
 /// <summary>Which records at the start of partitions are to go.</summary>
@@ -26,7 +26,7 @@ public sealed record RecordDeletion(bool Executed, IReadOnlyList<PartitionDeleti
 {
     /// <summary>The time that was understood, in UTC; null when none was given.</summary>
     [JsonInclude]
-    internal string? Time { get; private init; }
+    public string? Time { get; private init; }
 
     /// <summary>Looks at the logs and works out what would go.</summary>
     /// <param name="admin">Whom to ask.</param>

@@ -7,7 +7,7 @@ namespace FastLog.Operations;
 /// Reads the times that commands and the console's API are given. A misread time deletes or copies the wrong records,
 /// so a form with two meanings is refused: 01/02/2026, a time of day alone, or a number that may be seconds.
 /// </summary>
-internal static partial class TimeText
+public static partial class TimeText
 {
     /// <summary>The forms, for help texts and messages.</summary>
     public const string Forms = "ISO 8601 such as 2026-01-31T12:00:00Z, s@MILLISECONDS since 1970, or a time ago such "

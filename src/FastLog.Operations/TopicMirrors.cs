@@ -6,7 +6,7 @@ namespace FastLog.Operations;
 
 /// <summary>Finds out which topics are read-only copies, for the views of topics. These work without it, so whoever
 /// may not describe the cluster sees no copies.</summary>
-internal static class TopicMirrors
+public static class TopicMirrors
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 

@@ -4,7 +4,7 @@ namespace FastLog.Platform;
 /// Says for which disks the calling thread may wait until the scope ends. Scopes nest, and none spans an await. The
 /// file layer asks before each call.
 /// </summary>
-internal readonly ref struct DiskAccess
+public readonly ref struct DiskAccess
 {
     [ThreadStatic]
     private static Rights _granted;

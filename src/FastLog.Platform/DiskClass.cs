@@ -1,7 +1,7 @@
 namespace FastLog.Platform;
 
 /// <summary>Says who waits for a piece of a disk's work. The most urgent class comes first.</summary>
-internal enum DiskClass
+public enum DiskClass
 {
     /// <summary>An acknowledgement waits: appends that need the disk, rolls and syncs.</summary>
     Commit,

@@ -8,7 +8,7 @@ namespace FastLog.Platform;
 /// others. Threads start when they are first needed, and their number is bounded. Thread-safe.
 /// </summary>
 /// <param name="path">The log directory.</param>
-internal sealed class DiskExecutor(string path) : IDiskQueue
+public sealed class DiskExecutor(string path) : IDiskQueue
 {
     /// <summary>Work that stands still for so long hangs. A node gives up leadership after a shorter sync.</summary>
     public static readonly TimeSpan HangingTime = TimeSpan.FromSeconds(2);

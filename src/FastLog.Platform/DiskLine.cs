@@ -5,7 +5,7 @@ namespace FastLog.Platform;
 /// keeps one thread of its disk at most. Thread-safe.
 /// </summary>
 /// <param name="disk">Gives the disk for the next piece, because a log may move to another one.</param>
-internal sealed class DiskLine(Func<DiskExecutor> disk) : IDiskQueue, IDiskWork
+public sealed class DiskLine(Func<DiskExecutor> disk) : IDiskQueue, IDiskWork
 {
     private readonly Lock _lock = new();
     private readonly Queue<(DiskClass Kind, IDiskWork Work)> _waiting = [];

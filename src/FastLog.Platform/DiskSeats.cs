@@ -6,7 +6,7 @@ namespace FastLog.Platform;
 /// </summary>
 /// <param name="countMax">The number of seats.</param>
 /// <param name="diskOf">The disk that a piece of work needs; null for none.</param>
-internal sealed class DiskSeats<T>(Func<int> countMax, Func<T, DiskExecutor?> diskOf)
+public sealed class DiskSeats<T>(Func<int> countMax, Func<T, DiskExecutor?> diskOf)
     where T : class
 {
     private readonly LinkedList<T> _waiting = [];

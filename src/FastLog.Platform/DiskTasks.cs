@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace FastLog.Platform;
 
 /// <summary>Runs a disk's work as a task, for callers off the hot paths. They go on in the pool.</summary>
-internal static class DiskTasks
+public static class DiskTasks
 {
     public static Task<T> RunAsync<T>(this IDiskQueue disk, DiskClass kind, Func<T> work)
     {

@@ -7,7 +7,7 @@ namespace FastLog.Platform;
 /// Fails a test when a thread could wait for a disk that it does not own. Tests of real processes set
 /// <see cref="Variable"/> to <c>fail</c>, which ends the process. <c>report</c> only prints each such call.
 /// </summary>
-internal static class DiskThreadCheck
+public static class DiskThreadCheck
 {
     public const string Variable = "FASTLOG_CHECK_DISK_THREADS";
 

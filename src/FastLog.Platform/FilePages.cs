@@ -5,7 +5,7 @@ namespace FastLog.Platform;
 
 /// <summary>Linux's page cache, for storage and sockets alike: what it holds of a file, and what it is to fetch.
 /// </summary>
-internal static unsafe partial class FilePages
+public static unsafe partial class FilePages
 {
     /// <summary>Cloud volumes take requests of this size, but the kernel may cut such an advice down to half.</summary>
     public const int RequestBytes = 256 * 1024;

@@ -38,15 +38,15 @@ public readonly ref struct FollowUp : IDisposable
     /// after a produce. A thread of the pool takes none: a connection that receives without a pause moves there, so
     /// under load the woken requests spread over all cores.
     /// </summary>
-    internal static FollowUp OfferForWoken() =>
+    public static FollowUp OfferForWoken() =>
         NodeEnvironment.Current.IsOnPool ? default : new(_woken ??= new(WokenCountMax));
 
     /// <summary>Has work done when this thread's offer ends, however many pieces it has taken. It suits the few short
     /// steps that should come after all that the thread has done.</summary>
-    internal static void QueueBrief(IThreadPoolWorkItem work) => TakeOrQueue(_answers, work, isBrief: true);
+    public static void QueueBrief(IThreadPoolWorkItem work) => TakeOrQueue(_answers, work, isBrief: true);
 
     /// <summary>Has a request that waited served soon, but never inside this call.</summary>
-    internal static void QueueWoken(IThreadPoolWorkItem request) => TakeOrQueue(_woken, request);
+    public static void QueueWoken(IThreadPoolWorkItem request) => TakeOrQueue(_woken, request);
 
     private static void TakeOrQueue(TakenWork? taken, IThreadPoolWorkItem work, bool isBrief = false)
     {

@@ -1,7 +1,7 @@
 namespace FastLog.Platform;
 
 /// <summary>Lets background work that serves all disks in turn pass over one that hangs.</summary>
-internal static class HungDisks
+public static class HungDisks
 {
     /// <summary>Work that is given up must be done again, so a disk that is only busy gets this much time.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);

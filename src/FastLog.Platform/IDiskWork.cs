@@ -1,7 +1,7 @@
 namespace FastLog.Platform;
 
 /// <summary>A piece of work for a <see cref="DiskExecutor"/>. Neither method may throw.</summary>
-internal interface IDiskWork
+public interface IDiskWork
 {
     /// <summary>Calls the disk, and may hang with it. So it holds no lock that other threads of the node need, and
     /// waits neither for another disk nor for the network.</summary>

@@ -1,7 +1,7 @@
 namespace FastLog.Platform;
 
 /// <summary>The queues of a node that must move. Health and metrics name a queue by its kind.</summary>
-internal enum QueueKind
+public enum QueueKind
 {
     Disk,
     Write,

@@ -6,7 +6,7 @@ namespace FastLog.Platform;
 /// </summary>
 /// <param name="kind">What the queue does.</param>
 /// <param name="name">Tells the queues of one kind apart, as the path of a log directory does.</param>
-internal sealed class QueueProgress(QueueKind kind, string name)
+public sealed class QueueProgress(QueueKind kind, string name)
 {
     private const int SpareTicketsMax = 1024;
 
@@ -62,7 +62,7 @@ internal sealed class QueueProgress(QueueKind kind, string name)
     }
 
     /// <summary>Stands for one piece of work. The queue uses the object again after it is disposed.</summary>
-    internal sealed class Ticket(QueueProgress queue) : IDisposable
+    public sealed class Ticket(QueueProgress queue) : IDisposable
     {
         private long _since;
 
@@ -73,13 +73,13 @@ internal sealed class QueueProgress(QueueKind kind, string name)
         internal QueueProgress? WaitsFor { get; set; }
 
         /// <summary>Says whether nothing depends on the work any more. It has no age then.</summary>
-        internal Func<bool>? IsAbandoned { get; set; }
+        public Func<bool>? IsAbandoned { get; set; }
 
         internal bool HasAge => WaitsFor == queue && IsAbandoned?.Invoke() != true;
 
         internal int Place { get; set; }
 
-        internal long Since => Volatile.Read(ref _since);
+        public long Since => Volatile.Read(ref _since);
 
         /// <summary>Long work has finished a step, so its age begins again.</summary>
         public void Renew() => Volatile.Write(ref _since, queue._time.GetTimestamp());

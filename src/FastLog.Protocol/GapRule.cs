@@ -2,7 +2,7 @@ namespace FastLog.Protocol;
 
 /// <summary>Says by a topic's configs whether empty answers to long fetches can mean that compaction has removed its
 /// last offsets. Those of a tiered topic cannot: a broker also sends nothing when its object store is slow.</summary>
-internal static class GapRule
+public static class GapRule
 {
     private const string Policy = "cleanup.policy";
 

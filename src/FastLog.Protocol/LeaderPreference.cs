@@ -2,7 +2,7 @@ namespace FastLog.Protocol;
 
 /// <summary>The racks that should lead a topic's partitions. The controller and the planners of moves both rank
 /// replicas with it, so that neither undoes the other's work.</summary>
-internal sealed class LeaderPreference
+public sealed class LeaderPreference
 {
     /// <summary>The key of a topic, and of the brokers for the cluster's default.</summary>
     public const string Key = "fastlog.leaders.preference";

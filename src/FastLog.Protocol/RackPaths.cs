@@ -1,7 +1,7 @@
 namespace FastLog.Protocol;
 
 /// <summary>The words in which brokers report traffic between racks, in metrics and in DescribeCluster.</summary>
-internal static class RackPaths
+public static class RackPaths
 {
     public const string Produce = "produce";
     public const string Replicate = "replicate";

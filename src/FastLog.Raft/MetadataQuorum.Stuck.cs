@@ -9,10 +9,10 @@ public sealed partial class MetadataQuorum
     private volatile bool _declinesLead;
 
     /// <summary>The ages of the work for the rules, and of the work for the log's follower.</summary>
-    internal IEnumerable<QueueProgress> Progress => _threads.Progress;
+    public IEnumerable<QueueProgress> Progress => _threads.Progress;
 
     /// <inheritdoc cref="RaftNode.GraceMs"/>
-    internal int GraceMs
+    public int GraceMs
     {
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
@@ -20,7 +20,7 @@ public sealed partial class MetadataQuorum
 
     /// <summary>While this is set, the node resigns and lets others win. It still votes and replicates. Setting it
     /// waits for nothing; one thread does so.</summary>
-    internal bool DeclinesLead
+    public bool DeclinesLead
     {
         get => _declinesLead;
         set
@@ -50,5 +50,5 @@ public sealed partial class MetadataQuorum
     }
 
     /// <summary>The log's follower has finished a step of long work, so it is busy and not stuck.</summary>
-    internal void NoteApplied() => _threads.NoteApplied();
+    public void NoteApplied() => _threads.NoteApplied();
 }

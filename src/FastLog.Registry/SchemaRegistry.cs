@@ -91,7 +91,7 @@ public sealed class SchemaRegistry : IAsyncDisposable
     }
 
     /// <inheritdoc cref="InProcessReads"/>
-    internal HttpMessageHandler ReadInProcess() => new InProcessReads(_store, _broker.Topic);
+    public HttpMessageHandler ReadInProcess() => new InProcessReads(_store, _broker.Topic);
 
     // A missing leader has its own check, and a leader of an older release must not hold up a rolling upgrade.
     private static bool IsUnreadable(ErrorCode error) => error

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Replication;
 
 /// <summary>All that replicates between this broker and others, wired; and its figures.</summary>
-internal sealed class BrokerReplication : IAsyncDisposable
+public sealed class BrokerReplication : IAsyncDisposable
 {
     private readonly PinnedBlockPool _blocks;
     private readonly ReplicaRegistry _replicas;
@@ -84,7 +84,7 @@ internal sealed class BrokerReplication : IAsyncDisposable
     public long FetchedBytes => _fetchers.FetchedBytes;
 
     /// <inheritdoc cref="ReplicaFetchers.ReadBusySeconds"/>
-    internal Dictionary<(int LeaderId, int Share, int Lane), double> FetcherSeconds => _fetchers.ReadBusySeconds();
+    public Dictionary<(int LeaderId, int Share, int Lane), double> FetcherSeconds => _fetchers.ReadBusySeconds();
 
     /// <summary>By how many committed records the replica that is furthest behind its leader is behind.</summary>
     public long LagMax => _replicas.Replicas.Select(replica => replica.Following?.Lag ?? 0).DefaultIfEmpty().Max();

@@ -3,7 +3,7 @@ namespace FastLog.Replication;
 /// <summary>
 /// Names of this room's loggers. Operators set levels and filter log lines by them, so they do not follow namespaces.
 /// </summary>
-internal static class ReplicationLoggers
+public static class ReplicationLoggers
 {
     public const string ReplicaStore = "FastLog.Cluster.ReplicaStore";
     public const string ReplicaRegistry = "FastLog.Cluster.ReplicaRegistry";

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.RegularExpressions;
 using FastLog.Schemas.AvroSchemas;
 using FastLog.Schemas.JsonSchemas;
@@ -149,7 +150,8 @@ public abstract class ParsedSchema
     public void Validate(ReadOnlyMemory<byte> body) => Guarded(() => Check(body));
 
     /// <summary>Like <see cref="ToJson"/>, with readable times and UUIDs; null when the schema has none.</summary>
-    internal virtual string? ToReadableJson(ReadOnlyMemory<byte> body) => null;
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public virtual string? ToReadableJson(ReadOnlyMemory<byte> body) => null;
 
     private protected abstract SchemaFingerprint TakeFingerprint();
 

@@ -1,7 +1,7 @@
 namespace FastLog.Schemas;
 
 /// <summary>A schema that another uses, under the name by which it does.</summary>
-internal sealed record ReferencedSchema(string Name, string Text);
+public sealed record ReferencedSchema(string Name, string Text);
 
 /// <summary>Collects all that a schema refers to, each schema after those that it uses.</summary>
 internal sealed class ReferencedSchemas(Func<SchemaReference, SchemaSource?>? find)

@@ -4,7 +4,7 @@ using System.Text.Unicode;
 namespace FastLog.Schemas;
 
 /// <summary>Reads the primitives that Avro and Protobuf share. It trusts no length before it has the bytes.</summary>
-internal ref struct WireReader(ReadOnlySpan<byte> bytes, int start = 0)
+public ref struct WireReader(ReadOnlySpan<byte> bytes, int start = 0)
 {
     private readonly ReadOnlySpan<byte> _bytes = bytes;
 

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using FastLog.Network.Transport;
 using FastLog.Security.Authentication;
 using FastLog.Security.Properties;
@@ -55,7 +56,8 @@ public sealed record ClientSecurity
     public SaslLogin? Login => _login.Value;
 
     /// <summary>Takes the place of plaintext sockets, for a client within the process of its node.</summary>
-    internal IChannelBuilder? InProcess { get; init; }
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public IChannelBuilder? InProcess { get; init; }
 
     /// <summary>What a command was given: a file with the properties of a Kafka client, and environment variables,
     /// which count above it (see <see cref="ClientProperties"/>).</summary>

@@ -8,7 +8,7 @@ using FastLog.Tiering.Stores;
 namespace FastLog.Tiering.Azure;
 
 /// <summary>A store in a container of Azure Blob Storage. Each object is a block blob.</summary>
-internal sealed class AzureStore : IObjectStore
+public sealed class AzureStore : IObjectStore
 {
     private const string Reading = "Reading";
     private const string UseFlatAccount = "Use a storage account without a hierarchical namespace";

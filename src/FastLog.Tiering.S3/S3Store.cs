@@ -10,7 +10,7 @@ namespace FastLog.Tiering.S3;
 /// <summary>A store in a bucket of S3, or of what is compatible with it.</summary>
 /// <remarks>The SDK lists and deletes. For the bytes of objects it only signs a URL: its own upload copies them, and
 /// over plain HTTP hashes them too.</remarks>
-internal sealed class S3Store(StoreUrl.Bucket bucket, S3Config config) : IObjectStore
+public sealed class S3Store(StoreUrl.Bucket bucket, S3Config config) : IObjectStore
 {
     private const string Reading = "Reading";
     private const string Deleting = "Deleting";

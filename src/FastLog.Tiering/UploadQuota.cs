@@ -20,7 +20,7 @@ public sealed class UploadQuota(Func<long> bytesPerSecond, TimeProvider time, Ba
     private double _heldAtMs = double.NegativeInfinity;
 
     /// <summary>How long ago an upload last waited for the rate; infinite if none has.</summary>
-    internal double HeldAgoMs => NowMs - Volatile.Read(ref _heldAtMs);
+    public double HeldAgoMs => NowMs - Volatile.Read(ref _heldAtMs);
 
     private double NowMs => time.GetElapsedTime(0).TotalMilliseconds;
 

@@ -8,14 +8,14 @@ set -euo pipefail
 cd "$(dirname "$(realpath "$0")")/../.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 readonly out=$PWD/artifacts/client-check steps=" ${*:-pack net8 aot} "
-readonly rooms=(Platform Records Protocol Network Security Client Client.Hosting)
+readonly projects=(Platform Records Protocol Network Security Client Client.Hosting)
 
 pack() {
   local options=(-c Release -v q -p:AllFrameworks=true -p:ArtifactsPath="$out/build" -p:Version="0.0.0-check.$(date +%s)")
   rm -rf "$out/feed"
   dotnet build src/FastLog.Client.Hosting "${options[@]}" -clp:NoSummary
-  for room in "${rooms[@]}"; do
-    dotnet pack "src/FastLog.$room" "${options[@]}" --no-build -o "$out/feed"
+  for project in "${projects[@]}"; do
+    dotnet pack "src/FastLog.$project" "${options[@]}" --no-build -o "$out/feed"
   done
 }
 

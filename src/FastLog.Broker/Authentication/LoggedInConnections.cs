@@ -15,7 +15,7 @@ namespace FastLog.Broker.Authentication;
 /// <param name="config">The configuration in force, which lists the users of PLAIN.</param>
 /// <param name="users">Those whom the metadata knows.</param>
 /// <param name="time">The clock.</param>
-internal sealed class LoggedInConnections(Func<BrokerConfig> config, MetadataUsers users, TimeProvider time)
+public sealed class LoggedInConnections(Func<BrokerConfig> config, MetadataUsers users, TimeProvider time)
 {
     // A timer cannot wait for as long as a token may live.
     private const long WaitMsMax = 24 * 60 * 60 * 1000;

@@ -13,7 +13,7 @@ namespace FastLog.Broker.Authentication;
 /// <param name="users">Those whom the metadata knows.</param>
 /// <param name="logger">Where trouble with the keys of tokens is told.</param>
 /// <param name="time">The clock.</param>
-internal sealed class Logins(Func<BrokerConfig> config, MetadataUsers users, ILogger logger, TimeProvider time)
+public sealed class Logins(Func<BrokerConfig> config, MetadataUsers users, ILogger logger, TimeProvider time)
     : IAsyncDisposable
 {
     private readonly Lock _gate = new();

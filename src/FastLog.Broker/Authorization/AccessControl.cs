@@ -7,7 +7,7 @@ namespace FastLog.Broker.Authorization;
 /// <summary>Asks the authorizer what the requests of one kind of listener need.</summary>
 /// <param name="rights">What they need.</param>
 /// <param name="authorizer">Knows who has it.</param>
-internal sealed class AccessControl(ApiRights rights, Authorizer authorizer)
+public sealed class AccessControl(ApiRights rights, Authorizer authorizer)
 {
     /// <summary>Knows who may do what.</summary>
     public Authorizer Authorizer => authorizer;

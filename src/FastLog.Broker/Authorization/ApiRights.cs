@@ -7,7 +7,7 @@ namespace FastLog.Broker.Authorization;
 /// What each API needs on one kind of listener, as its feature declares it. Some APIs, such as Fetch, mean something
 /// else on the listeners of controllers than on those of clients.
 /// </summary>
-internal sealed class ApiRights
+public sealed class ApiRights
 {
     private readonly Dictionary<ApiKey, ApiRight> _byApi;
 

@@ -11,7 +11,7 @@ namespace FastLog.Broker.Authorization;
 /// Decides by the ACLs of the newest metadata that this node has: an ACL counts as soon as it is known here.
 /// The thread that applies the metadata changes the table, so that no request waits for that. Thread-safe.
 /// </summary>
-internal sealed class Authorizer
+public sealed class Authorizer
 {
     private readonly Func<MetadataImage> _metadata;
     private readonly HashSet<KafkaPrincipal> _superUsers;

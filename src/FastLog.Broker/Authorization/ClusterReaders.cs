@@ -33,7 +33,7 @@ public enum ReadingRight
 /// <param name="logins">Knows the users of SCRAM.</param>
 /// <param name="config">Has the users of PLAIN.</param>
 /// <param name="time">The clock.</param>
-internal sealed class ClusterReaders(
+public sealed class ClusterReaders(
     Authorizer? authorizer, Logins logins, Func<BrokerConfig> config, TimeProvider time)
 {
     // Where no listener says how long (connection.failed.authentication.delay.ms).

@@ -12,13 +12,13 @@ public sealed class HttpUser
     internal HttpUser(Requester who, Authorizer? authorizer) => (_who, _authorizer) = (who, authorizer);
 
     /// <summary>The node itself, which may do everything.</summary>
-    internal static HttpUser Node { get; } = new(new Requester(KafkaPrincipal.Anonymous, ""), authorizer: null);
+    public static HttpUser Node { get; } = new(new Requester(KafkaPrincipal.Anonymous, ""), authorizer: null);
 
     /// <summary>Who he is.</summary>
     public KafkaPrincipal Principal => _who.Principal;
 
     /// <summary>The hash that the cluster keeps of the password of his login; empty if none was checked.</summary>
-    internal byte[] Secret { get; init; } = [];
+    public byte[] Secret { get; init; } = [];
 
     /// <summary>Whether he may do something to a resource.</summary>
     /// <param name="operation">What.</param>
@@ -29,7 +29,7 @@ public sealed class HttpUser
         _authorizer?.Has(_who, new Right(type, operation), name, "SchemaRegistry", isAsked) ?? true;
 
     /// <summary>Whether the Iceberg catalog may show this user a table of a topic.</summary>
-    internal bool MayReadTableOf(string topic, bool isAsked) =>
+    public bool MayReadTableOf(string topic, bool isAsked) =>
         _authorizer?.Has(_who, new Right(AclResourceType.Topic, AclOperation.Read), topic, "IcebergCatalog", isAsked)
         ?? true;
 }

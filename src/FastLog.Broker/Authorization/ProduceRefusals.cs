@@ -9,7 +9,7 @@ namespace FastLog.Broker.Authorization;
 
 /// <summary>Which topics of a produce its sender may not write to, or names by an unknown id. Found before
 /// anything is done for it.</summary>
-internal sealed class ProduceRefusals
+public sealed class ProduceRefusals
 {
     private readonly Dictionary<string, ErrorCode> _byTopic = new(StringComparer.Ordinal);
 

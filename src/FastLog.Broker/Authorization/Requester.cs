@@ -5,4 +5,4 @@ namespace FastLog.Broker.Authorization;
 /// <summary>Who asks, and from where.</summary>
 /// <param name="Principal">Who.</param>
 /// <param name="Host">The address, as ACLs name it.</param>
-internal readonly record struct Requester(KafkaPrincipal Principal, string Host);
+public readonly record struct Requester(KafkaPrincipal Principal, string Host);

@@ -8,7 +8,7 @@ namespace FastLog.Broker.Authorization;
 /// <param name="Operation">The operation.</param>
 /// <param name="OrOnCluster">An operation that gives the right to all resources when it is allowed on the cluster; null
 /// for none.</param>
-internal sealed record Right(AclResourceType Resource, AclOperation Operation, AclOperation? OrOnCluster = null)
+public sealed record Right(AclResourceType Resource, AclOperation Operation, AclOperation? OrOnCluster = null)
 {
     /// <summary>The error that whoever lacks it is told.</summary>
     public ErrorCode Refusal => Resource switch
@@ -25,7 +25,7 @@ internal sealed record Right(AclResourceType Resource, AclOperation Operation, A
 /// <param name="Whole">The right without which a request is refused as a whole, before its handler sees it; null where
 /// there is none.</param>
 /// <param name="Parts">The rights to what a request is about, one for each type of resource; its handler asks.</param>
-internal sealed record ApiRight(Right? Whole, Right[] Parts)
+public sealed record ApiRight(Right? Whole, Right[] Parts)
 {
     /// <summary>The right to a resource that a request names.</summary>
     public Right On(AclResourceType type)

@@ -18,7 +18,7 @@ namespace FastLog.Broker.Configs;
 /// <param name="node">This node.</param>
 /// <param name="channels">Its certificates.</param>
 /// <param name="askController">Has the active controller decide on what passes.</param>
-internal sealed class BrokerConfigGate(
+public sealed class BrokerConfigGate(
     ClusterNode node, ListenerChannels channels, Func<RequestContext, IRequest, ValueTask<IResponse>> askController)
 {
     /// <summary>Whether other brokers' keys pass unjudged: the way over a controller is for a broker that is down.

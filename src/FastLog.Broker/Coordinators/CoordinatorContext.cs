@@ -11,7 +11,7 @@ namespace FastLog.Broker.Coordinators;
 /// <param name="Time">Makes timers.</param>
 /// <param name="Logger">Where trouble is told.</param>
 /// <param name="Stopping">Cancelled when the broker stops.</param>
-internal sealed record CoordinatorContext(
+public sealed record CoordinatorContext(
     IBrokerNode Node, BackgroundWork Background, TimeProvider Time, ILogger Logger, CancellationToken Stopping)
 {
     /// <summary>The time of turns, locks and back-offs.</summary>

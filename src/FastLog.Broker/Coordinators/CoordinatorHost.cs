@@ -18,7 +18,7 @@ namespace FastLog.Broker.Coordinators;
 /// Runs the coordinators of a broker and keeps them in line with the metadata: which partitions of their topics are led
 /// here, and which topics are gone. Changes are followed one after another, in the background of those who made them.
 /// </summary>
-internal sealed class CoordinatorHost : IAsyncDisposable
+public sealed class CoordinatorHost : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _gate = new();

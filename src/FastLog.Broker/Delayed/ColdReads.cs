@@ -13,7 +13,7 @@ namespace FastLog.Broker.Delayed;
 /// later fetch takes it.
 /// </summary>
 /// <remarks>A connection serves one fetch at a time. The disks' threads and the wheel call too.</remarks>
-internal sealed class ColdReads(TimerWheel wheel, Func<bool> isClosed) : TimedOperation
+public sealed class ColdReads(TimerWheel wheel, Func<bool> isClosed) : TimedOperation
 {
     // After so long a read is late. Producers wait for the other partitions of a follower's fetch.
     private const int FollowerPatienceMs = 100;

@@ -17,7 +17,7 @@ namespace FastLog.Broker.Delayed;
 /// <param name="RackId">The consumer's rack; null for a version that cannot be sent to another replica.</param>
 /// <param name="Rivals">Who may lead in this broker's place without its knowing.</param>
 /// <param name="Access">Knows what the fetcher may read; null when everybody may read everything.</param>
-internal readonly record struct FetchLimits(
+public readonly record struct FetchLimits(
     int MinBytes,
     int MaxBytes,
     int MaxWaitMs,

@@ -7,7 +7,7 @@ namespace FastLog.Broker.Delayed;
 /// The fetches that a streaming follower has waiting on one connection. They are served one after the other, because
 /// each answer goes on where the one before it ended.
 /// </summary>
-internal sealed class FetchLine : IThreadPoolWorkItem
+public sealed class FetchLine : IThreadPoolWorkItem
 {
     // Four times what a follower keeps waiting.
     private const int FetchesMax = 64;

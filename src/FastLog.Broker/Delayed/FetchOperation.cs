@@ -18,7 +18,7 @@ namespace FastLog.Broker.Delayed;
 /// serves the fetches that it has woken itself (<see cref="FollowUp"/>). Records that are not in memory are read by
 /// their disks' threads (<see cref="ColdReads"/>), one partition after the other, so the limits of bytes hold exactly.
 /// </remarks>
-internal sealed class FetchOperation(
+public sealed class FetchOperation(
     OperationPool<FetchOperation> pool, TimerWheel wheel, ReplicaRegistry replicas, FetchResponses responses)
     : DelayedOperation, IOffsetWaiter, IThreadPoolWorkItem
 {

@@ -12,7 +12,7 @@ using FastLog.Security.Authorization;
 namespace FastLog.Broker.Delayed;
 
 /// <summary>The partitions of one fetch and what was read of each; reused from fetch to fetch.</summary>
-internal sealed class FetchReads
+public sealed class FetchReads
 {
     // Any pooled fetch may get the next sweep of a large session, so they share the large arrays.
     private const int ReadsKeptMax = 256;

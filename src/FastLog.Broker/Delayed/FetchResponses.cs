@@ -14,7 +14,7 @@ namespace FastLog.Broker.Delayed;
 /// </summary>
 /// <param name="hints">Tell who leads what is not led here.</param>
 /// <param name="sessions">The sessions, of which one ends when its first answer is held back.</param>
-internal sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCache? sessions = null)
+public sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCache? sessions = null)
 {
     // Clients of earlier versions do not know KAFKA_STORAGE_ERROR.
     private const short StorageErrorVersionMin = 6;

@@ -4,7 +4,7 @@ using Microsoft.Extensions.ObjectPool;
 namespace FastLog.Broker.Delayed;
 
 /// <summary>Keeps finished operations for reuse, and counts the others.</summary>
-internal sealed class OperationPool<T>
+public sealed class OperationPool<T>
     where T : class
 {
     private readonly ObjectPool<T> _kept;

@@ -5,7 +5,7 @@ using FastLog.Replication.Partitions;
 namespace FastLog.Broker.Delayed;
 
 /// <summary>One partition of a fetch and what was read of it.</summary>
-internal struct PartitionRead
+public struct PartitionRead
 {
     public FetchTarget Target;
     public SessionPartition? InSession;

@@ -5,7 +5,7 @@ using FastLog.Storage.Segments;
 namespace FastLog.Broker.Delayed;
 
 /// <summary>What a fetch asks of one log, and in which leader epoch: see <see cref="Partition.Read"/>.</summary>
-internal readonly record struct ReadQuery(
+public readonly record struct ReadQuery(
     Partition Partition, int LeaderEpoch, long Offset, int BytesMax, ReadIsolation Isolation, bool AtLeastOneBatch)
 {
     /// <summary>The follower that asks; negative for a consumer.</summary>

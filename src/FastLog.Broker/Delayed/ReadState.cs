@@ -1,7 +1,7 @@
 namespace FastLog.Broker.Delayed;
 
 /// <summary>How far the read of one partition is, and what its fetch does about that.</summary>
-internal enum ReadState
+public enum ReadState
 {
     /// <summary>The outcome is there.</summary>
     Done,

@@ -10,7 +10,7 @@ namespace FastLog.Broker.FetchSessions;
 /// <param name="Session">The session, or null for a sessionless fetch.</param>
 /// <param name="Incremental">Whether the response may leave out partitions without news.</param>
 /// <param name="Error">Not NONE: the whole request is answered with it, session id 0.</param>
-internal readonly record struct FetchContext(FetchSession? Session, bool Incremental, ErrorCode Error)
+public readonly record struct FetchContext(FetchSession? Session, bool Incremental, ErrorCode Error)
 {
     private const int FinalEpoch = -1;
     private const int InitialEpoch = 0;

@@ -8,7 +8,7 @@ namespace FastLog.Broker.FetchSessions;
 /// A partition whose fetcher has all of it rests: fetches pass it over until its log wakes it or a request names it.
 /// What moves no offset (a new leader epoch, a later log start, a lost right) is found by a sweep over all partitions.
 /// </content>
-internal sealed partial class FetchSession
+public sealed partial class FetchSession
 {
     /// <summary>The usual wait of a fetch, which hears of such things no sooner.</summary>
     internal const int ConsumerSweepMs = 500;

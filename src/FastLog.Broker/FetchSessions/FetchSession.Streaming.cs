@@ -8,7 +8,7 @@ namespace FastLog.Broker.FetchSessions;
 /// A follower that streams has several fetches waiting in its <see cref="FetchLine"/>. Its leaders hear of each request
 /// when it arrives. They never hear of a fetch whose turn has come, because that proves nothing about the follower.
 /// </content>
-internal sealed partial class FetchSession
+public sealed partial class FetchSession
 {
     private long _tellAllAtMs;
     private int _toldWaitMs;

@@ -6,7 +6,7 @@ namespace FastLog.Broker.FetchSessions;
 /// What one incremental fetcher asked for so far (KIP-227): its partitions in the order in which they are served,
 /// and what it was last told about each. Not thread-safe by itself: the owner locks it.
 /// </summary>
-internal sealed partial class FetchSession(int id, bool usesTopicIds, bool privileged)
+public sealed partial class FetchSession(int id, bool usesTopicIds, bool privileged)
 {
     private readonly Dictionary<(string? Topic, Guid TopicId, int Partition), SessionPartition> _byName = [];
     private readonly LinkedList<SessionPartition> _ready = new();
@@ -118,5 +118,5 @@ internal sealed partial class FetchSession(int id, bool usesTopicIds, bool privi
 /// <param name="IsSentElsewhere">The fetcher has to go on at another offset or at another replica.</param>
 /// <param name="HighWatermark">The high watermark.</param>
 /// <param name="LogStartOffset">The start of the log.</param>
-internal readonly record struct PartitionNews(
+public readonly record struct PartitionNews(
     ErrorCode Error, bool HasRecords, bool IsSentElsewhere, long HighWatermark, long LogStartOffset);

@@ -12,7 +12,7 @@ namespace FastLog.Broker.FetchSessions;
 /// <param name="CleanedOffset">How far a follower has compacted its log, -1 if it does not say.</param>
 /// <param name="DurableOffset">How far a follower has synced its log, -1 if up to the fetch offset.</param>
 /// <param name="StreamNumber">Which stream of a follower it belongs to, 0 if none.</param>
-internal readonly record struct FetchTarget(
+public readonly record struct FetchTarget(
     string? Topic,
     Guid TopicId,
     int PartitionIndex,

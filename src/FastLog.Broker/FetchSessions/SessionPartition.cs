@@ -4,7 +4,7 @@ using FastLog.Replication.Partitions;
 namespace FastLog.Broker.FetchSessions;
 
 /// <summary>A partition of a session. The session's lock guards it, except for the calls of its log.</summary>
-internal sealed class SessionPartition : IOffsetWaiter
+public sealed class SessionPartition : IOffsetWaiter
 {
     private readonly FetchSession _session;
     private volatile Partition? _watched;

@@ -17,7 +17,7 @@ namespace FastLog.Broker.Fetching;
 /// Fetch: records of many partitions in one answer, as they lie in the log. Waits for <c>min.bytes</c> up to
 /// <c>max.wait</c>; sessions (KIP-227) keep the list of partitions from request to request.
 /// </summary>
-internal sealed class FetchHandler : RequestHandler
+public sealed class FetchHandler : RequestHandler
 {
     private const int ConsumerReplicaId = -1;
     private const short ZstdVersionMin = 10;

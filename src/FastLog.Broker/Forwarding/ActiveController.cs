@@ -16,7 +16,7 @@ namespace FastLog.Broker.Forwarding;
 /// <param name="local">The controller in this process.</param>
 /// <param name="channel">Reaches the active controller, wherever it is.</param>
 /// <param name="stopping">Ends the wait for another controller: this node stops.</param>
-internal sealed class ActiveController(LocalController local, IControllerChannel channel, CancellationToken stopping)
+public sealed class ActiveController(LocalController local, IControllerChannel channel, CancellationToken stopping)
 {
     // Who gives a controller no time wants not to wait for what the change leads to; the change itself is wanted.
     private const int TimeoutMsMin = 1_000;

@@ -12,7 +12,7 @@ namespace FastLog.Broker.Forwarding;
 /// <param name="isActive">Whether this node is the active controller.</param>
 /// <param name="handlers">The answers; none on a node without that role.</param>
 /// <param name="access">Knows who may ask for them; null when everybody may.</param>
-internal sealed class LocalController(
+public sealed class LocalController(
     Func<bool> isActive, IEnumerable<IMessageHandler> handlers, AccessControl? access = null)
 {
     private readonly Dictionary<ApiKey, IMessageHandler> _handlers = handlers.ToDictionary(handler => handler.ApiKey);

@@ -5,7 +5,7 @@ namespace FastLog.Broker.History;
 /// <param name="PartitionsCount">How many partitions that is.</param>
 /// <param name="Topics">Their topics, separated by commas: who may not describe one must not see the sum.</param>
 /// <param name="BehindMs">The age of its oldest unread record; 0 without one, and null if unknown.</param>
-internal sealed record KnownLag(long Lag, int PartitionsCount, string Topics, long? BehindMs = null);
+public sealed record KnownLag(long Lag, int PartitionsCount, string Topics, long? BehindMs = null);
 
 /// <summary>
 /// The lag of all groups in the last rounds. Only changes are kept, so a group that rests costs one entry: that its

@@ -4,7 +4,7 @@ namespace FastLog.Broker.Lag;
 /// <param name="Position">Its committed offset, a share group's start offset, or 0 without a commit.</param>
 /// <param name="Lag">The offsets that it has yet to read.</param>
 /// <param name="AgeMs">The age of the first of them by its timestamp; null if unknown.</param>
-internal readonly record struct LagReading(Position Position, long Lag, long? AgeMs)
+public readonly record struct LagReading(Position Position, long Lag, long? AgeMs)
 {
     /// <summary>The high watermark.</summary>
     public long End { get; init; } = Position.Offset + Lag;

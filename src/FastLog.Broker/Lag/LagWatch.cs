@@ -13,7 +13,7 @@ namespace FastLog.Broker.Lag;
 /// asked, and metrics, the history and requests share the results. A measurement keeps new objects for each group, and
 /// none for each offset: those would live long enough to cause full collections.
 /// </summary>
-internal sealed class LagWatch
+public sealed class LagWatch
 {
     private static readonly TimeSpan FreshTimePerOffset = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan FreshTimeMin = TimeSpan.FromMilliseconds(250);

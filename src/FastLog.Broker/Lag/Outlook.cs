@@ -1,7 +1,7 @@
 namespace FastLog.Broker.Lag;
 
 /// <summary>Where a group's lag is heading. The names go over the wire to the client's enum LagTrend.</summary>
-internal enum Trend
+public enum Trend
 {
     Unknown,
     CaughtUp,
@@ -14,7 +14,7 @@ internal enum Trend
 
 /// <summary>A group's lag in time, and its future if it goes on as it did lately. Null means unknown or never.
 /// </summary>
-internal readonly record struct Outlook(Trend Trend, long? BehindMs)
+public readonly record struct Outlook(Trend Trend, long? BehindMs)
 {
     /// <summary>By how many records a second the lag grows in all; 0 without a clear direction.</summary>
     public double Growth { get; init; }

@@ -10,7 +10,7 @@ namespace FastLog.Broker.Lag;
 
 /// <summary>What leaders know about the partitions that groups read: their ranges, and where the unread records begin.
 /// </summary>
-internal sealed class PartitionRanges(ClusterNode node, UnreadRecords own, TimeProvider time)
+public sealed class PartitionRanges(ClusterNode node, UnreadRecords own, TimeProvider time)
 {
     private static readonly TimeSpan AnswerTimeMax = TimeSpan.FromSeconds(1);
 

@@ -1,4 +1,4 @@
 namespace FastLog.Broker.Lag;
 
 /// <summary>The offset from which somebody goes on reading a partition.</summary>
-internal readonly record struct Position(string Topic, int Index, long Offset);
+public readonly record struct Position(string Topic, int Index, long Offset);

@@ -14,7 +14,7 @@ namespace FastLog.Broker.Lag;
 /// read, which only a partition's leader can find. Results are remembered, so a group that rests needs no disk. The
 /// object store is never asked.
 /// </summary>
-internal sealed class UnreadRecords(ClusterNode node, TimeProvider time)
+public sealed class UnreadRecords(ClusterNode node, TimeProvider time)
 {
     public const int PositionsMax = 200_000;
 

@@ -30,7 +30,7 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Broker.Listeners;
 
 /// <summary>What a node does as a broker: listeners for clients, their handlers, and the coordinators.</summary>
-internal sealed class ClientService : NodeService, IAsyncDisposable
+public sealed class ClientService : NodeService, IAsyncDisposable
 {
     private readonly CancellationTokenSource _stopping = new();
     private readonly LimitedHosts _hosts;

@@ -13,7 +13,7 @@ namespace FastLog.Broker.Listeners;
 /// <summary>What carries the bytes of each listener's connections, and of those that this node opens to others.
 /// Certificates and keytabs are read before anything else starts, so that one that cannot be read stops the
 /// start.</summary>
-internal sealed class ListenerChannels
+public sealed class ListenerChannels
 {
     private readonly Dictionary<string, TlsServerChannels> _encrypted = [];
     private readonly Dictionary<string, TlsClientChannels> _outgoing = [];

@@ -7,7 +7,7 @@ using FastLog.Cluster;
 namespace FastLog.Broker.Listeners;
 
 /// <summary>What handlers may use on any node, whether it is asked as a broker or as a controller.</summary>
-internal abstract class NodeService(
+public abstract class NodeService(
     ClusterNode node, IBrokerView view, Authorizer? authorizer, LoggerConfigs loggers, Logins logins, TimeProvider time)
 {
     /// <summary>This node.</summary>

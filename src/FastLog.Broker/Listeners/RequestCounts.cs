@@ -12,7 +12,7 @@ namespace FastLog.Broker.Listeners;
 /// <param name="Fetch">Those that read.</param>
 /// <param name="Telemetry">Those that bring clients' metrics.</param>
 /// <param name="Quotas">Whose requests are slowed down.</param>
-internal sealed record RequestCounts(
+public sealed record RequestCounts(
     RequestErrors Errors,
     ProduceHandler Produce,
     FetchHandler Fetch,

@@ -10,7 +10,7 @@ namespace FastLog.Broker.Listeners;
 
 /// <summary>The addresses on which one table of handlers is served: those for clients, or those of the
 /// controller.</summary>
-internal sealed class RequestListener : IAsyncDisposable
+public sealed class RequestListener : IAsyncDisposable
 {
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(10);
 

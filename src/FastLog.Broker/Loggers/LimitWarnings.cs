@@ -7,7 +7,7 @@ namespace FastLog.Broker.Loggers;
 /// Logs that a limit was reached which no client gets an error for. Every request may reach it again, so each warning
 /// is repeated only after a while.
 /// </summary>
-internal sealed class LimitWarnings(ILogger logger, TimeProvider time)
+public sealed class LimitWarnings(ILogger logger, TimeProvider time)
 {
     internal static readonly TimeSpan Silence = TimeSpan.FromMinutes(10);
 

@@ -9,7 +9,7 @@ namespace FastLog.Broker.Loggers;
 /// <summary>The broker's loggers as a resource that can be described and altered (KIP-412).</summary>
 /// <param name="nodeId">The broker's id.</param>
 /// <param name="levels">The levels, or null where they cannot change.</param>
-internal sealed class LoggerConfigs(int nodeId, LoggerLevels? levels)
+public sealed class LoggerConfigs(int nodeId, LoggerLevels? levels)
 {
     private const string Documentation = "The minimum level that this logger writes.";
 

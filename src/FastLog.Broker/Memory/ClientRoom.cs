@@ -4,7 +4,7 @@ using FastLog.Security;
 namespace FastLog.Broker.Memory;
 
 /// <summary>One client's way to the <see cref="StateBudget"/>.</summary>
-internal sealed class ClientRoom(StateBudget budget, KafkaPrincipal principal, string? clientId, string address)
+public sealed class ClientRoom(StateBudget budget, KafkaPrincipal principal, string? clientId, string address)
     : IStateRoom
 {
     /// <summary>What a producer is told of a batch that is refused.</summary>

@@ -11,7 +11,7 @@ namespace FastLog.Broker.Memory;
 /// <param name="ClientIdLength">The length of its client id.</param>
 /// <param name="NameLength">The length of the group or transactional id that it asks for. It is 0 for a topic, so that
 /// a producer is one client in all of its topics.</param>
-internal readonly record struct ClientShape(KafkaPrincipal User, int ClientIdLength, int NameLength)
+public readonly record struct ClientShape(KafkaPrincipal User, int ClientIdLength, int NameLength)
 {
     public const int AnyLength = -1;
 

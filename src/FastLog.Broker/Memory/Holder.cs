@@ -5,7 +5,7 @@ namespace FastLog.Broker.Memory;
 /// <summary>Whom state is counted for: a topic, a family of groups or of transactional ids, or a client.</summary>
 /// <param name="Type">Which of these, as the label of a metric.</param>
 /// <param name="Name">The topic's name, or the family.</param>
-internal readonly record struct Holder(string Type, string Name)
+public readonly record struct Holder(string Type, string Name)
 {
     public const string ClientType = "client";
 

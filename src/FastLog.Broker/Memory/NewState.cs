@@ -9,5 +9,5 @@ namespace FastLog.Broker.Memory;
 /// <param name="Shape">What the client is known by.</param>
 /// <param name="Client">The client in an operator's words: its family of client ids, and its user.</param>
 /// <param name="Address">Where it connects from.</param>
-internal readonly record struct NewState(
+public readonly record struct NewState(
     StateKind Kind, Holder Holder, long Bytes, ClientShape Shape, string Client, string Address);

@@ -6,7 +6,7 @@ namespace FastLog.Broker.Memory;
 /// Keeps a broker's <see cref="StateLedger"/>: takes its censuses, and lets requests ask it. Only new state comes
 /// here, and no other lock is taken under this one.
 /// </summary>
-internal sealed class StateBudget : IDisposable
+public sealed class StateBudget : IDisposable
 {
     private const int NamesShownMax = 5;
     private const int RefusalShownMs = 60_000;

@@ -5,7 +5,7 @@ namespace FastLog.Broker.Memory;
 
 /// <summary>What a broker's tables hold at one time, whoever put it there.</summary>
 /// <param name="heapBytes">The most that the heap may take.</param>
-internal sealed class StateCensus(long heapBytes)
+public sealed class StateCensus(long heapBytes)
 {
     /// <summary>What it takes at its peak to measure the lag of one offset.</summary>
     public const int LagBytesPerOffset = 1000;

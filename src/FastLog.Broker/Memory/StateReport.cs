@@ -8,7 +8,7 @@ namespace FastLog.Broker.Memory;
 /// <param name="Clients">The clients that have added the most.</param>
 /// <param name="RefusalsCounts">How often new state of each kind was refused since the start.</param>
 /// <param name="Refused">Who was refused last, if that was lately.</param>
-internal sealed record StateReport(
+public sealed record StateReport(
     StateCensus Census,
     IReadOnlyList<(Holder Holder, long Bytes)> Holders,
     IReadOnlyList<(Holder Client, long Bytes, string Address)> Clients,

@@ -7,7 +7,7 @@ using static FastLog.Protocol.Messages.DescribeMirrorsResponse;
 namespace FastLog.Broker.Mirrors;
 
 /// <summary>What a broker and the syncs of mirrors that run beside it have of each other.</summary>
-internal sealed class SyncAccess(ClientService broker)
+public sealed class SyncAccess(ClientService broker)
 {
     /// <summary>By the name of a mirror: what its sync has found. Nothing where this broker does not run it.</summary>
     public Func<string, IEnumerable<ComparisonData>> ComparisonsOf { get; set; } = _ => [];

@@ -9,7 +9,7 @@ using static FastLog.Protocol.Messages.DescribeClusterResponse;
 namespace FastLog.Broker.Nodes;
 
 /// <summary>Samples a broker with its connections, and answers those who ask what limits it.</summary>
-internal sealed class CapacityService
+public sealed class CapacityService
 {
     private const int CostsMax = 5;
     private const int NameLengthMax = 500;

@@ -9,7 +9,7 @@ namespace FastLog.Broker.Producers;
 /// Starts the queues of many partitions with one wake-up for each disk: the thread that has served one queue goes on
 /// to the next. A queue that hangs holds up only this round, since every writer starts its own. One thread at a time.
 /// </summary>
-internal sealed class AppendRounds
+public sealed class AppendRounds
 {
     private static readonly ObjectPool<Round> Spare = ObjectPools.Of(() => new Round(), keptMax: 256);
 

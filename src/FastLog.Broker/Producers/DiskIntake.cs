@@ -7,7 +7,7 @@ namespace FastLog.Broker.Producers;
 /// Tells the <see cref="FairShares"/> of one disk what connections have sent to it and what it has committed.
 /// Thread-safe. Under its lock it takes those of a connection's queue, of the device and of the wheel.
 /// </summary>
-internal sealed class DiskIntake(DiskExecutor disk, TimerWheel wheel, IntakeWindow window, bool hasOtherDisks)
+public sealed class DiskIntake(DiskExecutor disk, TimerWheel wheel, IntakeWindow window, bool hasOtherDisks)
     : TimedOperation
 {
     private const int LookPeriodMs = 50;

@@ -6,7 +6,7 @@ using FastLog.Platform;
 namespace FastLog.Broker.Producers;
 
 /// <summary>The <see cref="DiskIntake"/> of each disk of a broker.</summary>
-internal sealed class DiskIntakes(TimerWheel wheel, int backoffMs, bool hasSeveralDisks)
+public sealed class DiskIntakes(TimerWheel wheel, int backoffMs, bool hasSeveralDisks)
 {
     private readonly ConditionalWeakTable<DiskExecutor, DiskIntake> _intakes = [];
 

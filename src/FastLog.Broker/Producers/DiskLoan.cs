@@ -9,7 +9,7 @@ namespace FastLog.Broker.Producers;
 /// The bytes that one produce has sent to one disk, until that disk has committed them. Its largest batch stands for
 /// all, so that many small batches cost one wait. Pooled, and used by one thread at a time.
 /// </summary>
-internal sealed class DiskLoan : IOffsetWaiter
+public sealed class DiskLoan : IOffsetWaiter
 {
     private static readonly ObjectPool<DiskLoan> Spare = ObjectPools.Of(() => new DiskLoan(), keptMax: 8192);
 

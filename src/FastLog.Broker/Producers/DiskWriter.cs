@@ -3,7 +3,7 @@ using FastLog.Network;
 namespace FastLog.Broker.Producers;
 
 /// <summary>A connection as a writer of one disk. While it is held, its requests wait in its socket.</summary>
-internal sealed class DiskWriter(DiskIntake intake, ResponseQueue queue) : FairShares.Writer
+public sealed class DiskWriter(DiskIntake intake, ResponseQueue queue) : FairShares.Writer
 {
     public DiskIntake Intake => intake;
 

@@ -5,7 +5,7 @@ namespace FastLog.Broker.Producers;
 /// debts in equal parts, whoever sent it, so writers that stay in debt get the same rate with requests of any size.
 /// While the debts exceed the window, a writer that owes more than an equal part of it is held. A state machine.
 /// </summary>
-internal sealed class FairShares
+public sealed class FairShares
 {
     /// <summary>A producer with five batches of 16 KB in flight is not worth holding, even among thousands.</summary>
     private const long ShareBytesMin = 128 * 1024;
@@ -99,7 +99,7 @@ internal sealed class FairShares
     }
 
     /// <summary>One source of writes. Only <see cref="FairShares"/> sets its properties.</summary>
-    internal abstract class Writer
+    public abstract class Writer
     {
         public bool IsHeld { get; set; }
 

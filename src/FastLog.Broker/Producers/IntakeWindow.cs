@@ -2,7 +2,7 @@ namespace FastLog.Broker.Producers;
 
 /// <summary>Decides how many bytes of producers may wait for one disk. A state machine.</summary>
 /// <param name="backoffMs">The value of <c>log.flush.backoff.ms</c>.</param>
-internal sealed class IntakeWindow(int backoffMs)
+public sealed class IntakeWindow(int backoffMs)
 {
     public const int PeriodMs = 200;
 

@@ -13,7 +13,7 @@ namespace FastLog.Broker.Producers;
 /// Topics that ask for schema ids. An id that is unknown here may have been registered on another node a moment ago, so
 /// its batch is refused only after this node has caught up. The produces behind it wait.
 /// </content>
-internal sealed partial class ProduceHandler
+public sealed partial class ProduceHandler
 {
     /// <summary>Has the validator; null where there is no registry.</summary>
     public RegistryAccess? Registry { get; init; }

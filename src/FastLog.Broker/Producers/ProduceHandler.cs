@@ -22,7 +22,7 @@ namespace FastLog.Broker.Producers;
 /// transaction waits for its coordinator in the connection's <see cref="ProduceLine"/>, and so do the produces after
 /// it.
 /// </summary>
-internal sealed partial class ProduceHandler(
+public sealed partial class ProduceHandler(
     ReplicaRegistry replicas, TimerWheel wheel, LeaderHints hints, ProduceGate? gate, Func<Rivals> rivals)
     : RequestHandler
 {

@@ -4,7 +4,7 @@ namespace FastLog.Broker.Producers;
 /// The produces of one connection that cannot be appended yet: those that wait for a coordinator or the registry, and
 /// all behind them. They ask side by side, and each appends when the one before it has. Only the read loop uses it.
 /// </summary>
-internal sealed class ProduceLine
+public sealed class ProduceLine
 {
     // Each keeps a copy of its request, and no disk has counted those bytes yet.
     private const long BytesMax = 2 * 1024 * 1024;

@@ -14,7 +14,7 @@ namespace FastLog.Broker.Producers;
 /// and none undoes what is noted of a later one. Callers hold <see cref="Lock"/>.</para>
 /// </summary>
 /// <param name="warnings">Is told when refusals are forgotten too early.</param>
-internal sealed class RefusedBatches(LimitWarnings? warnings = null)
+public sealed class RefusedBatches(LimitWarnings? warnings = null)
 {
     /// <summary>How long a batch may be in flight: clients give a request up after a minute at most.</summary>
     public const int InFlightMsMax = 60_000;

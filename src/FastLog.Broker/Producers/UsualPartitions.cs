@@ -7,7 +7,7 @@ namespace FastLog.Broker.Producers;
 /// partition, and only five at a time. So the coordinator is asked about the usual partitions before their batches
 /// come, and those that it confirms need no question of their own. Thread-safe.
 /// </summary>
-internal sealed class UsualPartitions
+public sealed class UsualPartitions
 {
     public const int CountMax = 1024;
 

@@ -3,7 +3,7 @@ using FastLog.Security.Quotas;
 namespace FastLog.Broker.Quotas;
 
 /// <summary>A limit, and the count that it is held against.</summary>
-internal sealed record LimitedMeter(QuotaMeter Meter, double PerSecond);
+public sealed record LimitedMeter(QuotaMeter Meter, double PerSecond);
 
 /// <summary>The quotas of one client as the quotas are set now; a connection keeps them from request to
 /// request.</summary>
@@ -14,7 +14,7 @@ internal sealed record LimitedMeter(QuotaMeter Meter, double PerSecond);
 /// <param name="Produce">Bytes produced; null without such a quota, as the others.</param>
 /// <param name="Fetch">Bytes fetched.</param>
 /// <param name="Request">Time spent, in percent of a core.</param>
-internal sealed record ClientMeters(
+public sealed record ClientMeters(
     QuotaTable Table,
     int Generation,
     string User,

@@ -12,7 +12,7 @@ namespace FastLog.Broker.Quotas;
 /// that long its connection is not read, so that clients that do not heed it, or are too old to know, wait all the same
 /// (KIP-219). Nodes of the cluster have no quotas.
 /// </summary>
-internal sealed class ClientQuotas
+public sealed class ClientQuotas
 {
     private const short AddPartitionsByBrokersVersionMin = 4;
 

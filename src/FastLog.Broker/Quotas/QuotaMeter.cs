@@ -3,7 +3,7 @@ using FastLog.Security.Quotas;
 namespace FastLog.Broker.Quotas;
 
 /// <summary>What those who share a limit have done of late, and how often they were throttled. Thread-safe.</summary>
-internal sealed class QuotaMeter(int samplesCount, long sampleMs) : SampledRate(samplesCount, sampleMs)
+public sealed class QuotaMeter(int samplesCount, long sampleMs) : SampledRate(samplesCount, sampleMs)
 {
     private long _throttledCount;
     private long _throttledMs;

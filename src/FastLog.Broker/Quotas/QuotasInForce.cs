@@ -6,7 +6,7 @@ namespace FastLog.Broker.Quotas;
 
 /// <summary>The quotas of the newest metadata. The thread that applies the metadata changes the table, so that no
 /// request waits for that. Thread-safe.</summary>
-internal sealed class QuotasInForce
+public sealed class QuotasInForce
 {
     private volatile QuotaTable _table = QuotaTable.Empty;
 

@@ -7,7 +7,7 @@ namespace FastLog.Broker.Racks;
 /// <summary>Decides in which rack the other end of a connection is. Immutable.</summary>
 /// <param name="brokers">The rack of each broker.</param>
 /// <param name="networks">The racks of addresses, the narrowest range first.</param>
-internal sealed class RackMap(Dictionary<int, string?> brokers, RackNetwork[] networks)
+public sealed class RackMap(Dictionary<int, string?> brokers, RackNetwork[] networks)
 {
     private const string Hint = "rack=";
 

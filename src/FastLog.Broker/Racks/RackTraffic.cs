@@ -11,7 +11,7 @@ namespace FastLog.Broker.Racks;
 
 /// <summary>Counts the record batches that a broker takes from producers and sends to readers, by the rack at the
 /// other end. Only the leader counts replication, so a sum over all brokers has every byte once.</summary>
-internal sealed class RackTraffic
+public sealed class RackTraffic
 {
     private readonly ConcurrentDictionary<(string Path, string? PeerRack), StrongBox<long>> _counts = [];
     private readonly ClusterNode _node;
@@ -88,8 +88,8 @@ internal sealed class RackTraffic
         RackNetwork.ParseAll(_node.Config.Values.Get(RackNetwork.Key).Value));
 
     /// <summary>All that the rack of a connection's peer follows from, besides its address.</summary>
-    internal readonly record struct Clues(RackMap Map, string? ClientRack, string? ClientId, int FollowerId);
+    public readonly record struct Clues(RackMap Map, string? ClientRack, string? ClientId, int FollowerId);
 
     /// <summary>Where a connection counted last, so that its next request looks nothing up.</summary>
-    internal sealed record Counter(string Path, Clues Clues, StrongBox<long> Bytes);
+    public sealed record Counter(string Path, Clues Clues, StrongBox<long> Bytes);
 }

@@ -19,7 +19,7 @@ namespace FastLog.Broker.Requests;
 /// again and again, and the strings that it repeats (topic names, client id). Only the connection's read loop changes
 /// it.
 /// </summary>
-internal sealed class ConnectionState(RequestErrors errors, KafkaPrincipal principal, AccessControl? access = null)
+public sealed class ConnectionState(RequestErrors errors, KafkaPrincipal principal, AccessControl? access = null)
 {
     private string? _address;
     private string? _host;

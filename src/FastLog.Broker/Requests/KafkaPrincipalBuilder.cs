@@ -6,7 +6,7 @@ namespace FastLog.Broker.Requests;
 
 /// <summary>Makes the principal of a connection from what its handshake proved.</summary>
 /// <param name="rulesOf">How the names of certificates become principals on a listener; null where they do not.</param>
-internal sealed class KafkaPrincipalBuilder(Func<string, PrincipalMappingRules?> rulesOf)
+public sealed class KafkaPrincipalBuilder(Func<string, PrincipalMappingRules?> rulesOf)
 {
     /// <summary>Knows nobody.</summary>
     public static KafkaPrincipalBuilder OfPlaintext { get; } = new(_ => null);

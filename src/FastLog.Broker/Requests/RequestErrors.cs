@@ -6,7 +6,7 @@ namespace FastLog.Broker.Requests;
 /// Counts the errors that requests are answered with, by API and code. It looks at each partition of a response, and
 /// adds to a table for those with an error.
 /// </summary>
-internal sealed class RequestErrors
+public sealed class RequestErrors
 {
     private readonly ErrorCounts[] _counts = [.. Enumerable.Range(0, ApiCatalog.All.Max(api => (int)api.Key) + 1).Select(_ => new ErrorCounts())];
 

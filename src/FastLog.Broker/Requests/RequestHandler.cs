@@ -25,7 +25,7 @@ public abstract class RequestHandler
 }
 
 /// <summary>A handler that can be asked for a request within another one, or one of this broker's own.</summary>
-internal interface IMessageHandler
+public interface IMessageHandler
 {
     /// <summary>The API it answers.</summary>
     ApiKey ApiKey { get; }
@@ -35,7 +35,7 @@ internal interface IMessageHandler
 }
 
 /// <summary>A handler off the hot path: decodes into a fresh request and may await before it answers.</summary>
-public abstract class RequestHandler<TRequest, TResponse> : RequestHandler, IMessageHandler
+internal abstract class RequestHandler<TRequest, TResponse> : RequestHandler, IMessageHandler
     where TRequest : class, IRequest, new()
     where TResponse : class, IResponse
 {

@@ -8,7 +8,7 @@ using FastLog.Records;
 namespace FastLog.Broker.Requests;
 
 /// <summary>What is counted of a topic. A request counts once for each of its partitions, as in Kafka.</summary>
-internal enum TrafficCount
+public enum TrafficCount
 {
     BytesIn,
     MessagesIn,
@@ -25,7 +25,7 @@ internal enum TrafficCount
 /// replication out and do not jump when a leader changes. A broker has one only with Kafka's names of metrics.
 /// </summary>
 /// <param name="image">The newest metadata: only topics that exist are counted.</param>
-internal sealed class TopicTraffic(Func<MetadataImage> image)
+public sealed class TopicTraffic(Func<MetadataImage> image)
 {
     private static readonly int CountsLength = Enum.GetValues<TrafficCount>().Length;
 

@@ -26,7 +26,7 @@ public sealed class RegistryAccess
     internal SchemaTopic Leader { get; }
 
     /// <inheritdoc cref="ClusterReaders.AcceptsTokens"/>
-    internal bool AcceptsTokens => _readers.AcceptsTokens;
+    public bool AcceptsTokens => _readers.AcceptsTokens;
 
     /// <inheritdoc cref="ClusterReaders.IdentifyAsync"/>
     public Task<HttpUser?> IdentifyAsync(
@@ -34,16 +34,16 @@ public sealed class RegistryAccess
         IdentifyOnAsync(BrokerConfig.SchemaRegistryListenerName, name, password, certificate, address);
 
     /// <inheritdoc cref="ClusterReaders.IdentifyAsync"/>
-    internal Task<HttpUser?> IdentifyOnAsync(
+    public Task<HttpUser?> IdentifyOnAsync(
         string listenerName, string? name, string password, X509Certificate2? certificate, IPAddress address) =>
         _readers.IdentifyAsync(listenerName, name, password, certificate, address);
 
     /// <inheritdoc cref="ClusterReaders.IdentifyByProofAsync"/>
-    internal Task<HttpUser?> IdentifyByProofAsync(
+    public Task<HttpUser?> IdentifyByProofAsync(
         string listenerName, string name, Func<byte[], bool> fits, IPAddress address) =>
         _readers.IdentifyByProofAsync(listenerName, name, fits, address);
 
     /// <inheritdoc cref="ClusterReaders.IdentifyTokenAsync"/>
-    internal Task<HttpUser> IdentifyTokenAsync(string token, IPAddress address) =>
+    public Task<HttpUser> IdentifyTokenAsync(string token, IPAddress address) =>
         _readers.IdentifyTokenAsync(token, address);
 }

@@ -7,7 +7,7 @@ using FastLog.Storage.Segments;
 namespace FastLog.Broker.Shares;
 
 /// <content>Records that are not in memory. The partition's disk reads them, outside of the lock.</content>
-internal sealed partial class LedSharePartition
+public sealed partial class LedSharePartition
 {
     private const int SkippedBatchesMax = 100;
 

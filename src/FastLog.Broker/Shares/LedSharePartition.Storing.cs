@@ -11,7 +11,7 @@ namespace FastLog.Broker.Shares;
 /// Loading and storing. One write is under way at a time and carries all changes since the one before, so any number of
 /// members wait for the disk together.
 /// </content>
-internal sealed partial class LedSharePartition
+public sealed partial class LedSharePartition
 {
     private const int RetryPauseMs = 500;
     private const int DeadLettersPerWriteMax = 1_000;

@@ -13,7 +13,7 @@ namespace FastLog.Broker.Shares;
 /// The shell around a <see cref="SharePartition"/> whose partition this broker leads: gives it the lock, the clock and
 /// the log, wakes fetches, and has its changes stored. Any thread may call it.
 /// </summary>
-internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
+public sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
 {
     /// <summary>The <see cref="Failure"/> of one that is to be loaded anew, as after a reset of its offsets.</summary>
     public const ErrorCode Outdated = ErrorCode.FencedStateEpoch;
@@ -384,5 +384,5 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
 }
 
 /// <summary>What the metrics show of a share partition.</summary>
-internal sealed record ShareFigures(
+public sealed record ShareFigures(
     string Topic, ShareCounts Counts, long AcquiredCount, long ArchivingCount, long Lag, long StartOffset);

@@ -14,7 +14,7 @@ namespace FastLog.Broker.Shares;
 /// The share partitions that this broker serves. One is loaded by its first fetch, and stays until its partition is led
 /// elsewhere or its state is reset or deleted.
 /// </summary>
-internal sealed class LedSharePartitions(CoordinatorContext context, ShareStateStore store)
+public sealed class LedSharePartitions(CoordinatorContext context, ShareStateStore store)
 {
     private readonly ConcurrentDictionary<SharePartitionKey, LedSharePartition> _led = [];
     private readonly Lock _opening = new();

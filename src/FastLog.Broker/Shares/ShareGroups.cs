@@ -12,7 +12,7 @@ namespace FastLog.Broker.Shares;
 /// Stands between the group coordinator and the share coordinators: creates and deletes the state that a group's record
 /// says is pending. What is cut short is taken up by the group's next heartbeat, reset or deletion.
 /// </summary>
-internal sealed class ShareGroups(CoordinatorContext context, GroupCoordinator groups, ShareStateStore store)
+public sealed class ShareGroups(CoordinatorContext context, GroupCoordinator groups, ShareStateStore store)
 {
     private readonly Dictionary<string, Task<ErrorCode>> _underWay = new(StringComparer.Ordinal);
     private bool _usedKafkaRecords = FeatureLevels.UsesKafkaShareRecords(context.Node.Image);

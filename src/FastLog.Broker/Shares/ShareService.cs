@@ -9,7 +9,7 @@ using FastLog.Records;
 namespace FastLog.Broker.Shares;
 
 /// <summary>Wires a broker's parts of share groups together.</summary>
-internal sealed class ShareService : IDisposable
+public sealed class ShareService : IDisposable
 {
     private readonly ShareStatePruner _pruner;
 

@@ -6,7 +6,7 @@ using FastLog.Network;
 namespace FastLog.Broker.Shares;
 
 /// <summary>What a broker keeps of one member of a share group between its requests.</summary>
-internal sealed class ShareSession(string groupId, string memberId)
+public sealed class ShareSession(string groupId, string memberId)
 {
     /// <summary>How many partitions a session may have.</summary>
     public const int PartitionsMax = 10_000;
@@ -83,7 +83,7 @@ internal sealed class ShareSession(string groupId, string memberId)
 }
 
 /// <summary>A partition that a session fetches from.</summary>
-internal sealed class SessionSharePartition(SharePartitionKey key)
+public sealed class SessionSharePartition(SharePartitionKey key)
 {
     public SharePartitionKey Key => key;
 
@@ -92,4 +92,4 @@ internal sealed class SessionSharePartition(SharePartitionKey key)
 }
 
 /// <summary>A share partition, which a session takes nothing from until its state is confirmed.</summary>
-internal sealed record OpenedSharePartition(LedSharePartition Led, Task Confirmed);
+public sealed record OpenedSharePartition(LedSharePartition Led, Task Confirmed);

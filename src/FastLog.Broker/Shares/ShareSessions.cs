@@ -12,7 +12,7 @@ namespace FastLog.Broker.Shares;
 /// </summary>
 /// <param name="partitions">Where members hold records.</param>
 /// <param name="sessionsMax"><c>group.share.max.share.sessions</c>.</param>
-internal sealed class ShareSessions(LedSharePartitions partitions, int sessionsMax)
+public sealed class ShareSessions(LedSharePartitions partitions, int sessionsMax)
 {
     /// <summary>The epoch of a ShareFetch that opens a session.</summary>
     public const int OpenEpoch = 0;

@@ -13,7 +13,7 @@ namespace FastLog.Broker.Shares;
 /// <param name="context">The broker.</param>
 /// <param name="shards">The shards that are led here.</param>
 /// <param name="timeoutMs"><c>share.coordinator.write.timeout.ms</c>.</param>
-internal sealed class ShareStateStore(CoordinatorContext context, ShardTable<ShareStateShard> shards, int timeoutMs)
+public sealed class ShareStateStore(CoordinatorContext context, ShardTable<ShareStateShard> shards, int timeoutMs)
 {
     private static readonly Backoff Pauses = new(FirstMs: 50, PauseMsMax: 50);
 

@@ -10,7 +10,7 @@ namespace FastLog.Broker.Telemetry;
 /// <summary>
 /// Where clients' metrics come in, and where those who watch the broker find them.
 /// </summary>
-internal sealed class ClientMetricsReceiver(IBrokerView broker, int bytesMax, TimeProvider time)
+public sealed class ClientMetricsReceiver(IBrokerView broker, int bytesMax, TimeProvider time)
 {
     /// <summary>A push may unpack to so many times what it may have packed.</summary>
     private const int UnpackedTimesMax = 16;

@@ -203,11 +203,11 @@ internal sealed class ClientTelemetry(int bytesMax, int instancesMax = ClientTel
 /// <param name="Id">Goes with each push; another one when something else is wanted; 0 when nothing is.</param>
 /// <param name="PushIntervalMs">How often.</param>
 /// <param name="Metrics">Beginnings of the names of the metrics; the empty one for all of them; none for nothing.</param>
-internal sealed record ClientSubscription(int Id, int PushIntervalMs, IReadOnlyList<string> Metrics);
+public sealed record ClientSubscription(int Id, int PushIntervalMs, IReadOnlyList<string> Metrics);
 
 /// <summary>What is looked at of a push.</summary>
 /// <param name="SubscriptionId">The subscription that it answers.</param>
 /// <param name="IsTerminating">Whether it is the client's last.</param>
 /// <param name="CompressionType">Kafka's number of the codec, 0 for none.</param>
 /// <param name="SizeBytes">Bytes of the metrics as they came.</param>
-internal readonly record struct TelemetryPush(int SubscriptionId, bool IsTerminating, sbyte CompressionType, long SizeBytes);
+public readonly record struct TelemetryPush(int SubscriptionId, bool IsTerminating, sbyte CompressionType, long SizeBytes);

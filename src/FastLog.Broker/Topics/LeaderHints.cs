@@ -11,7 +11,7 @@ namespace FastLog.Broker.Topics;
 /// that they need not ask for metadata first (KIP-951).
 /// </summary>
 /// <param name="view">Knows the leaders.</param>
-internal sealed class LeaderHints(IBrokerView view)
+public sealed class LeaderHints(IBrokerView view)
 {
     private const short ProduceVersionMin = 10;
     private const short FetchVersionMin = 16;

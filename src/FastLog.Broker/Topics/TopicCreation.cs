@@ -16,7 +16,7 @@ namespace FastLog.Broker.Topics;
 /// Topics that nobody created by hand: those a client asks metadata for while <c>auto.create.topics.enable</c> is
 /// set, the coordinators' own topics when they are first needed, and the internal topics of streams groups.
 /// </summary>
-internal sealed class TopicCreation(ActiveController controller, IBrokerView broker, BrokerConfig config)
+public sealed class TopicCreation(ActiveController controller, IBrokerView broker, BrokerConfig config)
 {
     /// <summary>Nothing was created and nothing failed.</summary>
     public static readonly IReadOnlyDictionary<string, ErrorCode> Nothing =

@@ -19,7 +19,7 @@ namespace FastLog.Broker.Transactions;
 /// <param name="context">The broker.</param>
 /// <param name="writer">Writes those of partitions that are led here.</param>
 /// <param name="shards">Gives the coordinator's shards, which are told when all are written.</param>
-internal sealed class MarkerSender(
+public sealed class MarkerSender(
     CoordinatorContext context, MarkerWriter writer, Func<ShardTable<TransactionShard>> shards)
 {
     private static readonly Backoff DeliveryBackoff = new(FirstMs: 20, PauseMsMax: 1_000);

@@ -13,7 +13,7 @@ namespace FastLog.Broker.Transactions;
 /// <summary>Writes the markers of transactions to partitions that are led here.</summary>
 /// <param name="context">The broker.</param>
 /// <param name="groups">The group coordinator, which alone writes to its partitions.</param>
-internal sealed class MarkerWriter(CoordinatorContext context, GroupCoordinator groups)
+public sealed class MarkerWriter(CoordinatorContext context, GroupCoordinator groups)
 {
     // As long as the coordinator waits for an answer.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);

@@ -9,7 +9,7 @@ namespace FastLog.Broker.Transactions;
 /// <summary>What a transaction's coordinator says to the partitions that a produce is the first to write to.</summary>
 /// <param name="isChecked">Whether a batch needs a transaction that is known to go on.</param>
 /// <param name="movesEpoch">Whether the producer takes a new epoch from every end of a transaction.</param>
-internal sealed class ProduceAdmission(bool isChecked, bool movesEpoch = false)
+public sealed class ProduceAdmission(bool isChecked, bool movesEpoch = false)
 {
     private readonly Dictionary<TopicPartition, Entry> _entries = [];
     private HashSet<TopicPartition>? _notLed;

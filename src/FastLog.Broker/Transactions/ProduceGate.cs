@@ -18,7 +18,7 @@ namespace FastLog.Broker.Transactions;
 /// </summary>
 /// <param name="node">This node.</param>
 /// <param name="partitions">Asks the coordinator.</param>
-internal sealed class ProduceGate(IBrokerNode node, TransactionPartitions partitions)
+public sealed class ProduceGate(IBrokerNode node, TransactionPartitions partitions)
 {
     private const short AbortableVersionMin = 11;
     private const short AddingVersionMin = 12;

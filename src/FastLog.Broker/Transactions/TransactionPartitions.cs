@@ -14,7 +14,7 @@ namespace FastLog.Broker.Transactions;
 /// <param name="context">The broker.</param>
 /// <param name="coordinator">The transaction coordinator of this broker.</param>
 /// <param name="markers">Sends that coordinator's markers.</param>
-internal sealed class TransactionPartitions(
+public sealed class TransactionPartitions(
     CoordinatorContext context, TransactionCoordinator coordinator, MarkerSender markers)
 {
     // As long as a producer waits for an answer by default.

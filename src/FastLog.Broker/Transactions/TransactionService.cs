@@ -12,7 +12,7 @@ using FastLog.Records;
 namespace FastLog.Broker.Transactions;
 
 /// <summary>Wires a broker's parts of transactions together.</summary>
-internal sealed class TransactionService
+public sealed class TransactionService
 {
     private readonly ProducerIds _producerIds;
     private readonly MarkerSender _markers;

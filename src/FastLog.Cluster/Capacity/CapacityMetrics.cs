@@ -3,7 +3,7 @@ using System.Diagnostics.Metrics;
 namespace FastLog.Cluster.Capacity;
 
 /// <summary>The capacity of a broker since an earlier scrape. What is unknown has no series.</summary>
-internal static class CapacityMetrics
+public static class CapacityMetrics
 {
     private const double WindowSeconds = 30;
 

@@ -6,7 +6,7 @@ namespace FastLog.Cluster.Capacity;
 /// </summary>
 /// <param name="read">Takes a sample, and is given the time for it.</param>
 /// <param name="time">The clock.</param>
-internal sealed class CapacityMonitor(Func<double, NodeSample> read, TimeProvider time)
+public sealed class CapacityMonitor(Func<double, NodeSample> read, TimeProvider time)
 {
     private const int SamplesMax = 16;
     private const double GapSecondsMin = 0.5;

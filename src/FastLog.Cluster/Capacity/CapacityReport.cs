@@ -5,7 +5,7 @@ namespace FastLog.Cluster.Capacity;
 /// <summary>What limits a broker, and how much more of the same traffic it could take.</summary>
 /// <param name="Seconds">The time that was measured; 0 if there was no earlier sample.</param>
 /// <param name="Summary">The verdict in words.</param>
-internal sealed record CapacityReport(double Seconds, string Summary)
+public sealed record CapacityReport(double Seconds, string Summary)
 {
     // Below these, background work outweighs the traffic, and multiplying it up would mislead.
     private const double LoadMin = 0.1;

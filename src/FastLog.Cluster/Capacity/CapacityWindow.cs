@@ -4,7 +4,7 @@ using FastLog.Storage.Directories;
 namespace FastLog.Cluster.Capacity;
 
 /// <summary>Turns the counters of two samples into rates per second.</summary>
-internal sealed record CapacityWindow(NodeSample Before, NodeSample After)
+public sealed record CapacityWindow(NodeSample Before, NodeSample After)
 {
     public double Seconds => After.AtSeconds - Before.AtSeconds;
 

@@ -4,7 +4,7 @@ namespace FastLog.Cluster.Capacity;
 /// <param name="Name">The topic or client.</param>
 /// <param name="Work">Its rates.</param>
 /// <param name="Share">Its estimated share of the processor time of all topics, or of all clients.</param>
-internal sealed record Cost(string Name, Work Work, double Share)
+public sealed record Cost(string Name, Work Work, double Share)
 {
     // These prices are rounded from the benchmarks. Only their proportions count.
     private const double RequestNs = 10_000;

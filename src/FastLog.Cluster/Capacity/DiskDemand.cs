@@ -12,7 +12,7 @@ namespace FastLog.Cluster.Capacity;
 /// volume. It is 0 without a journal.</param>
 /// <param name="StreamedBytes">The bytes that are written once and in large pieces: those of unsynced topics, and the
 /// journals of other disks.</param>
-internal readonly record struct DiskDemand(
+public readonly record struct DiskDemand(
     double CommittedBytes, double CommitBytes, int JournalCopies, double StreamedBytes)
 {
     private static readonly PlannerScale Scale = PlannerScale.Real;

@@ -3,7 +3,7 @@ namespace FastLog.Cluster.Capacity;
 /// <summary>What one disk did in a second, for all log directories and journals on it.</summary>
 /// <param name="Name">The device, or the directory if its device is unknown.</param>
 /// <param name="Demand">What the records need.</param>
-internal sealed record DiskTraffic(string Name, DiskDemand Demand)
+public sealed record DiskTraffic(string Name, DiskDemand Demand)
 {
     private const double SaturatedShareMin = 0.8;
 

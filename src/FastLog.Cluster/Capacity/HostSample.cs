@@ -3,7 +3,7 @@ namespace FastLog.Cluster.Capacity;
 /// <summary>What the operating system has counted up to one moment.</summary>
 /// <param name="Cpu">The counters of the processors; null where they cannot be read.</param>
 /// <param name="Devices">The device under each directory, for those whose device is known.</param>
-internal sealed record HostSample(CpuSample? Cpu, IReadOnlyDictionary<string, DeviceSample> Devices)
+public sealed record HostSample(CpuSample? Cpu, IReadOnlyDictionary<string, DeviceSample> Devices)
 {
     public static HostSample Unknown { get; } = new(null, new Dictionary<string, DeviceSample>());
 }
@@ -15,7 +15,7 @@ internal sealed record HostSample(CpuSample? Cpu, IReadOnlyDictionary<string, De
 /// <param name="CoresCount">The number of those cores.</param>
 /// <param name="QuotaCores">The quota of its cgroup, or null.</param>
 /// <param name="Threads">The socket threads and the commit threads, by their ids.</param>
-internal sealed record CpuSample(
+public sealed record CpuSample(
     double UsedSeconds,
     double CompilingSeconds,
     double IdleSeconds,
@@ -24,7 +24,7 @@ internal sealed record CpuSample(
     IReadOnlyDictionary<int, (string Kind, double Seconds)> Threads);
 
 /// <summary>The traffic of a block device, from all programs.</summary>
-internal sealed record DeviceSample(string Name, DiskAmount Written, DiskAmount Read, double BusySeconds)
+public sealed record DeviceSample(string Name, DiskAmount Written, DiskAmount Read, double BusySeconds)
 {
     /// <summary>Stands for a file system in memory, whose only cost is processor time.</summary>
     public static DeviceSample Memory { get; } = new("memory", default, default, 0);
@@ -34,7 +34,7 @@ internal sealed record DeviceSample(string Name, DiskAmount Written, DiskAmount 
 }
 
 /// <summary>Bytes and operations of a disk. In a limit, 0 means unknown.</summary>
-internal readonly record struct DiskAmount(double Bytes, double Operations)
+public readonly record struct DiskAmount(double Bytes, double Operations)
 {
     public DiskAmount Since(DiskAmount before, double seconds) =>
         new(Math.Max(0, Bytes - before.Bytes) / seconds, Math.Max(0, Operations - before.Operations) / seconds);

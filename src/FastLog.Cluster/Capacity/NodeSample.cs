@@ -5,7 +5,7 @@ namespace FastLog.Cluster.Capacity;
 
 /// <summary>The counters of a broker at one moment. Two samples give a <see cref="CapacityReport"/>.</summary>
 /// <param name="AtSeconds">The time, on a clock that never goes back.</param>
-internal sealed record NodeSample(double AtSeconds)
+public sealed record NodeSample(double AtSeconds)
 {
     public HostSample Host { get; init; } = HostSample.Unknown;
 
@@ -60,14 +60,14 @@ internal sealed record NodeSample(double AtSeconds)
 /// <param name="JournalPath">The directory that has its journal; null without a journal.</param>
 /// <param name="Load">Its commits and its device.</param>
 /// <param name="Appended">What was appended to each partition, as a leader and as a follower.</param>
-internal sealed record DirectorySample(
+public sealed record DirectorySample(
     string? JournalPath, DirectoryLoad Load, Dictionary<TopicPartition, Work> Appended)
 {
     public DiskAmount LearnedLimit => new(Load.Limit.Bytes, Load.Limit.Requests);
 }
 
 /// <summary>Connections that agree in these three count as one client.</summary>
-internal readonly record struct ClientName(string? ClientId, string User, string Host)
+public readonly record struct ClientName(string? ClientId, string User, string Host)
 {
     public override string ToString() => $"{ClientId} ({User} at {Host})".TrimStart();
 }

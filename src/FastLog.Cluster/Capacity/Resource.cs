@@ -7,7 +7,7 @@ namespace FastLog.Cluster.Capacity;
 /// <param name="Load">The present traffic as a share of what this resource allows; null if unknown. It can lie far
 /// below <paramref name="Busy"/>, because group commits get cheaper as they grow.</param>
 /// <param name="Detail">The measured figures, in words.</param>
-internal sealed record Resource(string Kind, string Name, double? Busy, double? Load, string Detail)
+public sealed record Resource(string Kind, string Name, double? Busy, double? Load, string Detail)
 {
     public const string Disk = "disk";
     public const string DiskBytes = "disk-bytes";

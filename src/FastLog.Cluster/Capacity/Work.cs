@@ -5,7 +5,7 @@ namespace FastLog.Cluster.Capacity;
 /// <param name="Batches">The number of those batches.</param>
 /// <param name="SentBytes">The bytes that were fetched.</param>
 /// <param name="Requests">The requests of a client. Those of a topic are not counted.</param>
-internal readonly record struct Work(double ReceivedBytes, double Batches, double SentBytes = 0, double Requests = 0)
+public readonly record struct Work(double ReceivedBytes, double Batches, double SentBytes = 0, double Requests = 0)
 {
     /// <summary>The mean size of a batch; NaN without batches.</summary>
     public double BatchBytes => ReceivedBytes / Batches;

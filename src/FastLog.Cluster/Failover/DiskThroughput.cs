@@ -4,7 +4,7 @@ namespace FastLog.Cluster.Failover;
 /// <param name="MovedBytes">The bytes that it has read and written for this node, ever.</param>
 /// <param name="ConfiguredRate"><c>log.disk.bytes.per.second</c>.</param>
 /// <param name="LearnedRate">The limit that its model has now.</param>
-internal readonly record struct DeviceWork(long MovedBytes, double ConfiguredRate, double LearnedRate);
+public readonly record struct DeviceWork(long MovedBytes, double ConfiguredRate, double LearnedRate);
 
 /// <summary>
 /// Distinguishes a busy device from a slow one: it moves bytes at its usual rate while a probe waits. The model follows

@@ -7,7 +7,7 @@ namespace FastLog.Cluster.Failover;
 /// <param name="NodeId">Its node.</param>
 /// <param name="Name">The name of the health check, such as <c>disk-stuck</c>.</param>
 /// <param name="Text">What is stuck, and since when.</param>
-internal sealed record Stall(int NodeId, string Name, string Text)
+public sealed record Stall(int NodeId, string Name, string Text)
 {
     private const string NameSuffix = "-stuck";
 

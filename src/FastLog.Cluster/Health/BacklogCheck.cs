@@ -7,7 +7,7 @@ using static System.FormattableString;
 namespace FastLog.Cluster.Health;
 
 /// <summary>What health says of a backlog that keeps growing: how fast, when it does harm, and what helps.</summary>
-internal static class BacklogCheck
+public static class BacklogCheck
 {
     /// <summary>A burst of writes passes within this time.</summary>
     private const double GrowingSecondsMin = 60;

@@ -1,7 +1,7 @@
 namespace FastLog.Cluster.Health;
 
 /// <summary>What health checks say of a broker whose heap fills with producer ids, groups and the like.</summary>
-internal static class ClientStateCheck
+public static class ClientStateCheck
 {
     public const string Name = "client-state";
 

@@ -5,7 +5,7 @@ namespace FastLog.Cluster.Health;
 
 /// <summary>Keeps the figures of a log directory that only its disks know. The directory's executor refreshes them, so
 /// reading them never waits. Thread-safe.</summary>
-internal sealed class DirectorySurvey(LogDirectory directory)
+public sealed class DirectorySurvey(LogDirectory directory)
 {
     // Finding the stray folders lists all partitions, so that is rare while nobody asks.
     private const int RefreshesPerListing = 30;

@@ -7,7 +7,7 @@ namespace FastLog.Cluster.Health;
 /// of the node has an age, and each sync may still be quick. It goes by shares of time, so a calm moment starts nothing
 /// anew. A state machine that takes about one look a second; times are seconds since the directory was opened.
 /// </summary>
-internal sealed class DiskSaturation
+public sealed class DiskSaturation
 {
     /// <summary>A disk that moves less than this share of its usual rate while commits queue has degraded.</summary>
     private const double DegradedShare = 0.5;

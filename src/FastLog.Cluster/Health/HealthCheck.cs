@@ -27,12 +27,12 @@ public sealed record HealthCheck(string Name, HealthStatus Status, string Reason
     /// <summary>The name of the check whose finding explains this one; null if this one is a cause itself.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal string? CausedBy { get; init; }
+    public string? CausedBy { get; init; }
 
     /// <summary>The id of the group or broker that a <c>group</c> or <c>capacity</c> check is about.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal string? Subject { get; init; }
+    public string? Subject { get; init; }
 
     /// <summary>A check that passed.</summary>
     public static HealthCheck Ok(string name, string reason) => new(name, HealthStatus.Ok, reason);

@@ -4,7 +4,7 @@ using FastLog.Storage.Directories;
 namespace FastLog.Cluster.Health;
 
 /// <summary>Says when a journal volume would let a log directory take more records.</summary>
-internal static class JournalAdvice
+public static class JournalAdvice
 {
     private const double SaturatedShareMin = 0.5;
     private const double JournalShareMin = 0.2;

@@ -5,7 +5,7 @@ namespace FastLog.Cluster.Health;
 /// <param name="Problem">Why it is not in use; null while it is.</param>
 /// <param name="TotalBytes">The size of its file system; -1 when that is not known.</param>
 /// <param name="FreeBytes">What the broker may still write there; -1 when that is not known.</param>
-internal sealed record JournalHealth(string Path, string? Problem = null, long TotalBytes = -1, long FreeBytes = -1)
+public sealed record JournalHealth(string Path, string? Problem = null, long TotalBytes = -1, long FreeBytes = -1)
 {
     /// <summary>Judges the device. Its faults are warnings, since commits go on without the journal.</summary>
     public HealthCheck? Check()

@@ -7,7 +7,7 @@ namespace FastLog.Cluster.Health;
 /// <param name="VoterIds">The voters of the quorum; none while the node does not know them.</param>
 /// <param name="HeardIds">The other nodes whose heartbeats arrive.</param>
 /// <param name="MissedIds">Those whose heartbeats do not. A node that sends none is in neither list.</param>
-internal sealed record NodeContact(
+public sealed record NodeContact(
     int ControllerId,
     long ControllerSilenceMs,
     bool MayBeReplaced,

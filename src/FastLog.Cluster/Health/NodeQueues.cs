@@ -4,7 +4,7 @@ using FastLog.Platform;
 namespace FastLog.Cluster.Health;
 
 /// <summary>All queues of a node that must move. Health, the metric and the log read them here. Thread-safe.</summary>
-internal sealed class NodeQueues(NodeParts parts)
+public sealed class NodeQueues(NodeParts parts)
 {
     private readonly ConcurrentQueue<Func<IEnumerable<QueueProgress>>> _sources = [];
 

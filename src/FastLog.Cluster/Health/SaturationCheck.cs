@@ -3,7 +3,7 @@ using static System.FormattableString;
 namespace FastLog.Cluster.Health;
 
 /// <summary>What health says of a disk that <see cref="DiskSaturation"/> has found.</summary>
-internal static class SaturationCheck
+public static class SaturationCheck
 {
     public const string Name = "disk-saturated";
 

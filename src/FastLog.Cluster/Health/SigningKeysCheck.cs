@@ -1,7 +1,7 @@
 namespace FastLog.Cluster.Health;
 
 /// <summary>What health checks say of a node that has no keys to check OAuth tokens with, or old ones.</summary>
-internal static class SigningKeysCheck
+public static class SigningKeysCheck
 {
     public const string Name = "signing-keys";
     public const string StaleName = "stale-keys";

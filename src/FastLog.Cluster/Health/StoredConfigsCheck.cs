@@ -13,7 +13,7 @@ using FastLog.Storage;
 namespace FastLog.Cluster.Health;
 
 /// <summary>What health checks say of stored configs that are not in force.</summary>
-internal static class StoredConfigsCheck
+public static class StoredConfigsCheck
 {
     public const string Name = "stored-configs";
 

@@ -7,7 +7,7 @@ namespace FastLog.Cluster.Health;
 /// <param name="Key">The configuration key.</param>
 /// <param name="BytesPerSecond">Its value.</param>
 /// <param name="Work">The class, in words.</param>
-internal sealed record Throttle(BacklogKind Kind, string Key, double BytesPerSecond, string Work)
+public sealed record Throttle(BacklogKind Kind, string Key, double BytesPerSecond, string Work)
 {
     /// <summary>The only throttle whose backlog grows on other brokers.</summary>
     public const string LeaderKey = "leader.replication.throttled.rate";

@@ -7,7 +7,7 @@ namespace FastLog.Cluster.Health;
 /// </param>
 public sealed record UploadFacts(int BrokerId, string? Problem, IReadOnlyList<(string Partition, long Ms)> Waits)
 {
-    internal const string Name = "remote-storage";
+    public const string Name = "remote-storage";
     private const long MinuteMs = 60_000;
     private const long WaitMsMax = 15 * MinuteMs;
 

@@ -3,7 +3,7 @@ using FastLog.Metadata.Images;
 namespace FastLog.Cluster.Node;
 
 /// <summary>How a broker tells the others that its Iceberg catalog takes signed tokens.</summary>
-internal static class CatalogTokenSupport
+public static class CatalogTokenSupport
 {
     /// <summary>What the broker announces when it registers. No cluster has a level of it.</summary>
     public static SupportedFeature Feature { get; } = new("fastlog.signed.catalog.tokens", 0, 1);

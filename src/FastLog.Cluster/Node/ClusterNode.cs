@@ -87,31 +87,31 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     internal ProgressWatch Progress { get; }
 
     /// <summary>The queues that must move. Parts that run above the node add theirs.</summary>
-    internal NodeQueues Queues => Progress.Queues;
+    public NodeQueues Queues => Progress.Queues;
 
     /// <summary>The queues that do not move, here and on the controllers that are no brokers.</summary>
-    internal IReadOnlyList<Stall> Stalls => [.. Progress.Stalls, .. _watched?.Watch.ControllerStalls ?? []];
+    public IReadOnlyList<Stall> Stalls => [.. Progress.Stalls, .. _watched?.Watch.ControllerStalls ?? []];
 
     /// <inheritdoc cref="NodeWatch.Hearing"/>
     internal IReadOnlyList<(int Id, bool IsHeard)> Hearing => _watched?.Watch.Hearing ?? [];
 
     /// <summary>The last figures of one of <see cref="AllDirectories"/>.</summary>
-    internal DirectorySurvey SurveyOf(LogDirectory directory) =>
+    public DirectorySurvey SurveyOf(LogDirectory directory) =>
         Progress.Surveys.First(survey => survey.Directory == directory);
 
     /// <summary>Whether this node was out of touch lately, so that others may lead in its place.</summary>
     public bool MayBeReplaced => Rivals != Rivals.None;
 
     /// <inheritdoc cref="NodeWatch.Rivals"/>
-    internal Rivals Rivals => _watched?.Watch.Rivals ?? Rivals.None;
+    public Rivals Rivals => _watched?.Watch.Rivals ?? Rivals.None;
 
     Rivals IBrokerNode.Rivals => Rivals;
 
     /// <inheritdoc cref="Verdict.IsOutOfDate"/>
-    internal bool IsOutOfDate => _watched?.Watch.Verdict.IsOutOfDate ?? false;
+    public bool IsOutOfDate => _watched?.Watch.Verdict.IsOutOfDate ?? false;
 
     /// <summary>Has something done several times a second for as long as this node has rivals.</summary>
-    internal void WhileRivalled(Action remedy) => _watched?.Watch.FoundRivals += remedy;
+    public void WhileRivalled(Action remedy) => _watched?.Watch.FoundRivals += remedy;
 
     /// <summary>An operator gives up lost offsets of a partition that this broker leads.</summary>
     /// <returns>None, or why they are not given up.</returns>
@@ -131,16 +131,16 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     public CoordinatorHealth Coordinators { get; } = new();
 
     /// <summary>Reports missing or old signing keys. Logins are checked above the node, which sets this.</summary>
-    internal Func<IReadOnlyList<HealthCheck>> FindKeyProblems { get; set; } = () => [];
+    public Func<IReadOnlyList<HealthCheck>> FindKeyProblems { get; set; } = () => [];
 
     /// <summary>Reports that clients fill the heap. The owner of the clients' listeners sets this.</summary>
-    internal Func<IReadOnlyList<HealthCheck>> FindMemoryProblems { get; set; } = () => [];
+    public Func<IReadOnlyList<HealthCheck>> FindMemoryProblems { get; set; } = () => [];
 
     /// <summary>Reports the limits whose host names have no address. The listeners' owner sets this.</summary>
-    internal Func<IEnumerable<string>> FindHostProblems { get; set; } = () => [];
+    public Func<IEnumerable<string>> FindHostProblems { get; set; } = () => [];
 
     /// <summary>Reports what hinders this broker's Iceberg tables. Their host sets this.</summary>
-    internal Func<IReadOnlyList<HealthCheck>> FindTableProblems { get; set; } = () => [];
+    public Func<IReadOnlyList<HealthCheck>> FindTableProblems { get; set; } = () => [];
 
     /// <summary>Follows the metadata log, and tells what changed.</summary>
     public MetadataPublisher Metadata => _parts.Metadata;
@@ -158,7 +158,7 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     public ReplicaRegistry Replicas => _parts.Replicas;
 
     /// <summary>The same without blocking the caller.</summary>
-    internal Task<ErrorCode> MoveReplicaAsync(TopicPartition partition, LogDirectory directory) =>
+    public Task<ErrorCode> MoveReplicaAsync(TopicPartition partition, LogDirectory directory) =>
         _parts.Moves.AlterAsync(partition, directory);
 
     /// <summary>What replicates them; null on a node that is no broker.</summary>
@@ -284,7 +284,7 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     }
 
     /// <summary>Reports the stored configs that are not in force here.</summary>
-    internal IReadOnlyList<HealthCheck> FindConfigProblems() =>
+    public IReadOnlyList<HealthCheck> FindConfigProblems() =>
         [.. StoredConfigsCheck.In(Config, Image), .. FindHostProblems().Select(StoredConfigsCheck.Of)];
 
     /// <summary>Takes the pulse of another node, and gives this node's own.</summary>

@@ -30,7 +30,7 @@ public interface IBrokerNode
     BrokerConfig Config => LiveConfig.In(Image);
 
     /// <inheritdoc cref="ClusterNode.Rivals"/>
-    internal Rivals Rivals => Rivals.None;
+    Rivals Rivals => Rivals.None;
 
     /// <inheritdoc cref="ClusterNode.AskBrokerAsync"/>
     Task<TResponse> AskBrokerAsync<TResponse>(int brokerId, IRequest<TResponse> request, CancellationToken cancellation)

@@ -13,7 +13,7 @@ namespace FastLog.Cluster;
 /// meta.properties is damaged, is left out and what it holds stays offline until a restart finds it well; the one that
 /// has the metadata must be well, and so must one for partitions.
 /// </summary>
-internal sealed class LogDirectories
+public sealed class LogDirectories
 {
     private readonly List<LogDirectory> _opened = [];
     private LogDirectory? _metadata;

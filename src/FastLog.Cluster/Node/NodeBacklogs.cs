@@ -6,7 +6,7 @@ using FastLog.Storage;
 namespace FastLog.Cluster.Node;
 
 /// <summary>Asks each class of background work what it has yet to do, and tells the device that it waits for.</summary>
-internal sealed class NodeBacklogs(
+public sealed class NodeBacklogs(
     IReadOnlyList<LogDirectory> directories, ReplicaRegistry replicas, LogCleaner cleaner, TieredStorage? tiering)
 {
     private readonly Dictionary<(LogDirectory, BacklogKind), BacklogHarm> _harms = [];

@@ -11,7 +11,7 @@ namespace FastLog.Cluster;
 /// What a node does every so often: checkpoints, overdue flushes, producers to forget, logs to try again. Each job runs
 /// for each directory by itself, on the threads of its disk. A tick that finds the last run unfinished is left out.
 /// </summary>
-internal sealed class NodeMaintenance(
+public sealed class NodeMaintenance(
     IReadOnlyList<LogDirectory> directories, ReplicaRegistry replicas, ILogger<NodeMaintenance> logger)
     : IAsyncDisposable
 {

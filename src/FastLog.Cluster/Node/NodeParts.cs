@@ -22,7 +22,7 @@ namespace FastLog.Cluster;
 /// What a node is made of, wired. All roles have all parts, so that nobody need ask: a controller hosts no replicas,
 /// and the controller of a broker answers that it is not the active one.
 /// </summary>
-internal sealed class NodeParts
+public sealed class NodeParts
 {
     public required LiveBrokerConfig Config { get; init; }
 

@@ -7,7 +7,7 @@ namespace FastLog.Cluster.Node;
 
 /// <summary>What a change of the metadata does to ACLs, quotas and credentials, for the tables that requests are
 /// judged by.</summary>
-internal sealed class SecurityChange(MetadataDelta delta)
+public sealed class SecurityChange(MetadataDelta delta)
 {
     /// <summary>The image that the change leads to.</summary>
     public MetadataImage After => delta.After;

@@ -5,7 +5,7 @@ using System.Text.RegularExpressions;
 namespace FastLog.Configs.Spelling;
 
 /// <summary>Reads numbers and booleans as Java does, because Kafka stores a value as it was typed.</summary>
-internal static partial class JavaText
+public static partial class JavaText
 {
     // Far beyond the range of a double, and far from that of an int.
     private const int ExponentMax = 1_000_000;

@@ -4,7 +4,7 @@ namespace FastLog.Configs.Spelling;
 /// Finds what FastLog can read and Kafka cannot. Such a value works in a file and where it is stored already, but is
 /// not stored anew: Kafka must be able to take the directory back.
 /// </summary>
-internal static class KafkaReadBack
+public static class KafkaReadBack
 {
     private static readonly string[] ReadAsTyped =
     [

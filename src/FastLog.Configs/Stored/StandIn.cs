@@ -6,7 +6,7 @@ namespace FastLog.Configs.Stored;
 /// </summary>
 /// <param name="Effect">What follows, in words.</param>
 /// <param name="Values">The values that count, by the keys of a topic, a group or a subscription.</param>
-internal sealed record StandIn(string Effect, params (string Key, string Value)[] Values)
+public sealed record StandIn(string Effect, params (string Key, string Value)[] Values)
 {
     private const string Forever = "9223372036854775807";
 

@@ -1,7 +1,7 @@
 namespace FastLog.Configs.Stored;
 
 /// <summary>What is stored for a topic, a group or a subscription, with each value judged alone.</summary>
-internal sealed class StoredValues
+public sealed class StoredValues
 {
     private readonly Dictionary<string, string> _usable = new(StringComparer.Ordinal);
     private readonly List<UnusableConfig> _unusable = [];

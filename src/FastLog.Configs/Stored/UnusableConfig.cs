@@ -5,7 +5,7 @@ namespace FastLog.Configs.Stored;
 /// <param name="Value">The value, which may be a secret.</param>
 /// <param name="Source">Where it is stored.</param>
 /// <param name="Reason">Why it cannot be used.</param>
-internal sealed record UnusableConfig(string Name, string Value, ConfigSource Source, string Reason)
+public sealed record UnusableConfig(string Name, string Value, ConfigSource Source, string Reason)
 {
     /// <summary>The reason for a key that FastLog does not know.</summary>
     public const string UnknownKey = "the key is unknown";

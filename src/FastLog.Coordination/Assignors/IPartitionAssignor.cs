@@ -1,7 +1,7 @@
 namespace FastLog.Coordination.Assignors;
 
 /// <summary>Decides which member of a consumer group shall have which partitions (KIP-848, on the broker).</summary>
-public interface IPartitionAssignor
+internal interface IPartitionAssignor
 {
     /// <summary>The name members ask for it by, as ServerAssignor in ConsumerGroupHeartbeat.</summary>
     string Name { get; }

@@ -150,7 +150,7 @@ public sealed partial class ClassicGroup
             : [];
 
     /// <summary>The group adopts new subscriptions only when all members have joined, so this reads theirs.</summary>
-    internal override Predicate<string> FindWantedTopics()
+    public override Predicate<string> FindWantedTopics()
     {
         if (State != ClassicGroupState.PreparingRebalance || _protocolType != ConsumerProtocolType)
         {

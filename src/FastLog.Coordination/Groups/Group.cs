@@ -27,7 +27,7 @@ public abstract class Group(string id)
     public abstract bool IsEmpty { get; }
 
     /// <summary>Why it rebalanced lately.</summary>
-    internal RebalanceLog Rebalances { get; } = new();
+    public RebalanceLog Rebalances { get; } = new();
 
     /// <summary>
     /// Whether offsets may be committed: ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, STALE_MEMBER_EPOCH,
@@ -86,7 +86,7 @@ public abstract class Group(string id)
     internal virtual IEnumerable<(string Topic, int Index)> ListAssigned(IGroupTopics topics) => [];
 
     /// <summary>Tells which topics the present members want to read, also those that have only just joined.</summary>
-    internal virtual Predicate<string> FindWantedTopics() => topic => !IsEmpty && IsSubscribedTo(topic);
+    public virtual Predicate<string> FindWantedTopics() => topic => !IsEmpty && IsSubscribedTo(topic);
 }
 
 /// <summary>The kinds of groups, with the names of ListGroups.</summary>

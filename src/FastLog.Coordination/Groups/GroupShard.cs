@@ -68,7 +68,7 @@ public sealed partial class GroupShard : IShard
     public object TakeView() => _topics();
 
     /// <summary>The partitions that a group's members hold and commit offsets for. They need not exist.</summary>
-    internal IEnumerable<(string Topic, int Index)> ListAssigned(Group group) => group.ListAssigned(_topics());
+    public IEnumerable<(string Topic, int Index)> ListAssigned(Group group) => group.ListAssigned(_topics());
 
     /// <summary>The ids of all groups, and those that only have offsets, or will when a transaction is
     /// committed.</summary>

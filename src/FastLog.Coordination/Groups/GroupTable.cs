@@ -12,7 +12,7 @@ public sealed class GroupTable
     public IReadOnlyCollection<Group> All => _groups.Values;
 
     /// <summary>What they take of the heap, without their members.</summary>
-    internal StateTally Tally { get; } = new();
+    public StateTally Tally { get; } = new();
 
     /// <summary>The group of that id, or null.</summary>
     /// <param name="id">A group's id.</param>

@@ -7,7 +7,7 @@ namespace FastLog.Coordination.Groups;
 /// The hash of a group's topics that Kafka 4.1 and later keep with the group's epoch. Kafka raises the epoch when the
 /// stored hash is not the one that it computes, so the bytes here are Kafka's: XXH3 over little-endian numbers.
 /// </summary>
-internal static class MetadataHash
+public static class MetadataHash
 {
     /// <summary>The hash of no topics, and what a record without a hash reads as.</summary>
     public const long None = 0;

@@ -3,7 +3,7 @@ using FastLog.Protocol.Messages;
 namespace FastLog.Coordination.Groups;
 
 /// <summary>A group's last rebalances, in memory. No decision depends on them.</summary>
-internal sealed class RebalanceLog
+public sealed class RebalanceLog
 {
     private const int EntriesMax = 20;
 

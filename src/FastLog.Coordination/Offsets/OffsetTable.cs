@@ -17,7 +17,7 @@ public sealed class OffsetTable
     public long CommitsCount { get; private set; }
 
     /// <summary>What they take of the heap.</summary>
-    internal StateTally Tally { get; } = new();
+    public StateTally Tally { get; } = new();
 
     /// <summary>The offsets of a group, or null if it has none.</summary>
     /// <param name="groupId">The group.</param>

@@ -4,7 +4,7 @@ namespace FastLog.Coordination.Regexes;
 /// The characters that one place of a pattern accepts, as far as they can occur in a topic's name. Those are ASCII, so a
 /// character beyond it in a pattern is one that never matches, and a set is 128 bits.
 /// </summary>
-internal readonly record struct AsciiSet(UInt128 Bits)
+public readonly record struct AsciiSet(UInt128 Bits)
 {
     public static readonly AsciiSet None;
     public static readonly AsciiSet All = new(UInt128.MaxValue);

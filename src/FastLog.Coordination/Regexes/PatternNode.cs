@@ -1,7 +1,7 @@
 namespace FastLog.Coordination.Regexes;
 
 /// <summary>A piece of a parsed pattern. What it would compile to is known before it is compiled.</summary>
-internal abstract class PatternNode
+public abstract class PatternNode
 {
     /// <summary>Instructions it compiles to.</summary>
     public abstract long Size { get; }

@@ -4,11 +4,11 @@ namespace FastLog.Coordination.Regexes;
 /// A compiled pattern: instructions for a machine that is at many of them at once (a nondeterministic automaton). It
 /// is at each instruction at most once per character of a name. <see cref="PatternMatcher"/> runs it.
 /// </summary>
-internal sealed class PatternProgram
+public sealed class PatternProgram
 {
     private PatternProgram(Instruction[] instructions) => Instructions = instructions;
 
-    internal enum Operation : byte
+    public enum Operation : byte
     {
         /// <summary>Reads one character of a set.</summary>
         Read,
@@ -122,6 +122,6 @@ internal sealed class PatternProgram
         return instructions.Count - 1;
     }
 
-    internal readonly record struct Instruction(
+    public readonly record struct Instruction(
         Operation Operation, int Target = 0, AsciiSet Set = default, PlaceCondition Condition = default);
 }

@@ -1,7 +1,7 @@
 namespace FastLog.Coordination.Regexes;
 
 /// <summary>What a pattern can demand of a place between two characters.</summary>
-internal enum PlaceCondition
+public enum PlaceCondition
 {
     /// <summary>\A, and ^ unless the flag m is set.</summary>
     BeginOfText,

@@ -14,7 +14,7 @@ namespace FastLog.Coordination.Regexes;
 /// cannot be bounded from outside: <c>(a|b)*a(a|b){900}</c> takes it half a second for one name, during which all
 /// groups of a shard would wait.
 /// </remarks>
-public sealed class TopicPattern
+internal sealed class TopicPattern
 {
     /// <summary>How deep its parentheses may nest.</summary>
     public const int NestingMax = 200;

@@ -5,7 +5,7 @@ namespace FastLog.Coordination.Runtime;
 
 /// <summary>Reads batches of a coordinator's topic, whoever wrote them.</summary>
 /// <param name="newMessages">See <see cref="IShard.NewMessages"/>.</param>
-public sealed class CoordinatorBatchReader(Func<short, (IMessage Key, IMessage Value)?> newMessages) : IDisposable
+internal sealed class CoordinatorBatchReader(Func<short, (IMessage Key, IMessage Value)?> newMessages) : IDisposable
 {
     // A batch of a coordinator is bounded by max.message.bytes; what it unpacks to is not, so this bounds it.
     private const int BatchBytesMax = 256 * 1024 * 1024;

@@ -6,7 +6,7 @@ namespace FastLog.Coordination.Runtime;
 /// </summary>
 /// <param name="queue">The shard's deadlines.</param>
 /// <param name="action">What happens; the deadline is unset by then and may be set anew.</param>
-public sealed class Deadline(DeadlineQueue queue, Action<Turn> action)
+internal sealed class Deadline(DeadlineQueue queue, Action<Turn> action)
 {
     private long? _atMs;
 

@@ -26,10 +26,10 @@ public interface ICoordinatorLog
     bool IsFailed { get; }
 
     /// <summary>Whether a majority could have given the partition another leader without this broker knowing.</summary>
-    internal bool MayBeReplaced => false;
+    bool MayBeReplaced => false;
 
     /// <summary>Where <see cref="Read"/> is to run; null for a log that never waits.</summary>
-    internal IDiskQueue? Disk => null;
+    IDiskQueue? Disk => null;
 
     /// <summary>Appends one batch; it is durable later. The caller never waits for a disk.</summary>
     /// <param name="batch">The batch. Its memory is free on return.</param>

@@ -30,10 +30,10 @@ public sealed class ShardTable<TShard>(Func<TShard> newShard, ShardRunnerOptions
         select $"the {options.Contents} in {runner.Log} cannot be loaded: {problem}";
 
     /// <summary>For how long a shard has waited for its disk, and which one.</summary>
-    internal QueueProgress Progress { get; } = new(QueueKind.Coordinator, options.Contents);
+    public QueueProgress Progress { get; } = new(QueueKind.Coordinator, options.Contents);
 
     /// <summary>Whether a list of what all shards keep may be that of the past.</summary>
-    internal bool MayAnyBeReplaced => Runners.Any(runner => runner.Log is { IsFailed: false, MayBeReplaced: true });
+    public bool MayAnyBeReplaced => Runners.Any(runner => runner.Log is { IsFailed: false, MayBeReplaced: true });
 
     /// <summary>Follows which partitions of the coordinator's topic are led here, and by which logs.</summary>
     /// <param name="logs">
@@ -84,7 +84,7 @@ public sealed class ShardTable<TShard>(Func<TShard> newShard, ShardRunnerOptions
         Run(FindRunner(id), decide, refuse);
 
     /// <inheritdoc cref="ShardRunner{TShard}.RunOrQueue"/>
-    internal bool RunOrQueue(string id, Action<TShard, Turn> decide, Action<ErrorCode> refuse) =>
+    public bool RunOrQueue(string id, Action<TShard, Turn> decide, Action<ErrorCode> refuse) =>
         Run(FindRunner(id), decide, refuse);
 
     /// <summary>The runner of the shard that an id belongs to; null if that is not led here.</summary>
@@ -105,7 +105,7 @@ public sealed class ShardTable<TShard>(Func<TShard> newShard, ShardRunnerOptions
 
     /// <summary>The same for a question that writes nothing. No commit shows then that the shard is still led here, so
     /// one that may be replaced refuses.</summary>
-    internal Task<TAnswer> ReadAsync<TAnswer>(
+    public Task<TAnswer> ReadAsync<TAnswer>(
         string id, Action<TShard, Turn, Action<TAnswer>> ask, Func<ErrorCode, TAnswer> fail) =>
         FindRunner(id) is { Log.MayBeReplaced: true }
             ? Task.FromResult(fail(ErrorCode.NotCoordinator))

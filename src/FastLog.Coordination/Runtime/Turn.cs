@@ -131,7 +131,7 @@ public sealed class Turn
     public void KeepAnswersWhenRefused() => AreAnswersKept = true;
 
     /// <summary>Bounds the new state that this turn may keep by its client's room. Other turns keep all.</summary>
-    internal Turn Within(IStateRoom? room)
+    public Turn Within(IStateRoom? room)
     {
         _room = room;
         return this;

@@ -33,7 +33,7 @@ public sealed record DeliveryRules(int LockDurationMs, int DeliveriesMax, int Un
         : Math.Min((long)BackoffMs << Math.Min(deliveryCount - 1, 31), Math.Max(BackoffMs, BackoffMsMax));
 
     /// <summary>These rules, with other retries for the records of patient members.</summary>
-    internal DeliveryRules WithPatience(int deliveriesMax, int backoffMs, int backoffMsMax, int waitingMax) => this with
+    public DeliveryRules WithPatience(int deliveriesMax, int backoffMs, int backoffMsMax, int waitingMax) => this with
     {
         Patient = this with { DeliveriesMax = deliveriesMax, BackoffMs = backoffMs, BackoffMsMax = backoffMsMax },
         WaitingMax = waitingMax,

@@ -37,7 +37,7 @@ public sealed class FetchBudget(long records, long bytes, bool isExact)
     public long BatchSize { get; init; } = long.MaxValue;
 
     /// <summary>Whether the member asks for the retries of <see cref="DeliveryRules.Patient"/>.</summary>
-    internal bool IsPatient { get; init; }
+    public bool IsPatient { get; init; }
 
     internal long Records { get; set; } = records;
 

@@ -22,7 +22,7 @@ public sealed partial class SharePartition
     public bool CanAcquire(long logEndOffset) => NextOffset < logEndOffset;
 
     /// <summary>Ends the pause that follows a batch which the log could not give.</summary>
-    internal void OnLogReadable() => _stalledUntilMs = null;
+    public void OnLogReadable() => _stalledUntilMs = null;
 
     /// <summary>Locks records for a member, and has the log send them. Their timestamps are those of the wall clock,
     /// which is <paramref name="wallAheadMs"/> ahead of <paramref name="nowMs"/>.</summary>

@@ -34,7 +34,7 @@ public sealed class ShareStateShard(
     public DeadlineQueue Deadlines { get; } = new();
 
     /// <summary>What they take of the heap.</summary>
-    internal StateTally Tally { get; } = new();
+    public StateTally Tally { get; } = new();
 
     private bool KnowsDeadLetters => knowsDeadLetters?.Invoke() == true;
 

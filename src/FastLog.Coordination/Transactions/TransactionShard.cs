@@ -26,7 +26,7 @@ public sealed partial class TransactionShard(TransactionCoordinatorOptions optio
     public DeadlineQueue Deadlines { get; } = new();
 
     /// <summary>What the ids take of the heap.</summary>
-    internal StateTally Tally { get; } = new();
+    public StateTally Tally { get; } = new();
 
     /// <inheritdoc/>
     public static (IMessage Key, IMessage Value)? NewMessages(short keyVersion) =>

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Hosting.Tables;
 
 /// <summary>Writes tables in a process apart from the brokers, which may be any Kafka's.</summary>
-internal static class TableProcess
+public static class TableProcess
 {
     /// <summary>Runs until it is stopped. With <c>http.listeners</c>, it serves its metrics and the catalog.</summary>
     /// <exception cref="ConfigException">The properties cannot be used.</exception>

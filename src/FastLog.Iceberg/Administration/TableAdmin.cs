@@ -8,7 +8,7 @@ using FastLog.Schemas.Rest;
 namespace FastLog.Iceberg.Administration;
 
 /// <summary>What commands do to tables in several steps. They reach the ledger, but no catalog and no store.</summary>
-internal sealed class TableAdmin(TableLedger ledger, TimeProvider time)
+public sealed class TableAdmin(TableLedger ledger, TimeProvider time)
 {
     private static readonly TimeSpan TrialTimeMax = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan DeletionTimeMax = TimeSpan.FromSeconds(20);

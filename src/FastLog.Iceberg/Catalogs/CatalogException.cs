@@ -1,7 +1,7 @@
 namespace FastLog.Iceberg.Catalogs;
 
 /// <summary>A catalog cannot be reached, refuses a request, or holds a table that cannot be read.</summary>
-internal class CatalogException(string message, Exception? inner = null) : IOException(message, inner);
+public class CatalogException(string message, Exception? inner = null) : IOException(message, inner);
 
 /// <summary>Another commit came first. The change must be built again on the table as it is now.</summary>
 internal sealed class CommitConflictException(string message) : CatalogException(message);

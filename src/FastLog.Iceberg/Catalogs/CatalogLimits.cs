@@ -5,7 +5,7 @@ namespace FastLog.Iceberg.Catalogs;
 /// <summary>What a catalog demands beyond Iceberg's rules, and how writers keep to it.</summary>
 /// <param name="MetadataBytesMax">A table with more can be neither read nor written; null if no limit is known.</param>
 /// <param name="IsS3Tables">Whether the tables are in Amazon's S3 Tables.</param>
-internal sealed record CatalogLimits(long? MetadataBytesMax = null, bool IsS3Tables = false)
+public sealed record CatalogLimits(long? MetadataBytesMax = null, bool IsS3Tables = false)
 {
     private const long Megabyte = 1_000_000;
     private const int NearPercent = 60, PressingPercent = 80;

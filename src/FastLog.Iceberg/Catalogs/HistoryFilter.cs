@@ -10,7 +10,7 @@ namespace FastLog.Iceberg.Catalogs;
 /// current, it keeps the newest instead.
 /// </summary>
 /// <param name="isWanted">Is asked about every snapshot.</param>
-internal sealed class HistoryFilter(Func<SnapshotLink, bool>? isWanted)
+public sealed class HistoryFilter(Func<SnapshotLink, bool>? isWanted)
 {
     // That of the members of "metadata".
     private const int MemberDepth = 2;

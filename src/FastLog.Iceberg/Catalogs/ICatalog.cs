@@ -5,7 +5,7 @@ namespace FastLog.Iceberg.Catalogs;
 /// <summary>The tables of one namespace. Every failure is an <see cref="IOException"/>. Thread-safe.</summary>
 /// <remarks>Metadata can take megabytes, so a catalog parses and prints it in the caller's synchronization context.
 /// That keeps the work within a worker's CPU limit.</remarks>
-internal interface ICatalog
+public interface ICatalog
 {
     /// <summary>Null when there is no such table.</summary>
     Task<TableMetadata?> LoadAsync(string name, CancellationToken cancellation);

@@ -5,7 +5,7 @@ using FastLog.Iceberg.State;
 namespace FastLog.Iceberg.Catalogs;
 
 /// <summary>Where a process keeps tables: a catalog and its files, which are disposed with it.</summary>
-internal sealed class Lake(ICatalog catalog, ITableFiles files) : IDisposable
+public sealed class Lake(ICatalog catalog, ITableFiles files) : IDisposable
 {
     public ICatalog Catalog => catalog;
 

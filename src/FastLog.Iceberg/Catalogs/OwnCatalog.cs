@@ -8,7 +8,7 @@ using FastLog.Iceberg.State;
 namespace FastLog.Iceberg.Catalogs;
 
 /// <summary>A version of a table with its metadata file.</summary>
-internal sealed record StoredTable(string MetadataLocation, ReadOnlyMemory<byte> Json, TableMetadata Metadata);
+public sealed record StoredTable(string MetadataLocation, ReadOnlyMemory<byte> Json, TableMetadata Metadata);
 
 /// <summary>FastLog's own catalog. A commit writes a metadata file, and swaps the pointer in the ledger.</summary>
 /// <remarks>A table's folder has a part of its UUID after its name. A cluster that shares the warehouse, or has lost
@@ -17,7 +17,7 @@ internal sealed record StoredTable(string MetadataLocation, ReadOnlyMemory<byte>
 /// <param name="files">Holds the metadata.</param>
 /// <param name="folder">The location below which the tables lie, without a final slash.</param>
 /// <param name="time">The clock.</param>
-internal sealed class OwnCatalog(TableLedger ledger, ITableFiles files, string folder, TimeProvider time) : ICatalog
+public sealed class OwnCatalog(TableLedger ledger, ITableFiles files, string folder, TimeProvider time) : ICatalog
 {
     private const int FolderIdLength = 12;
 

@@ -7,7 +7,7 @@ namespace FastLog.Iceberg.Catalogs;
 /// <param name="Status">Null when no complete answer came.</param>
 /// <param name="Body">Null unless it is a JSON object. It lacks a table's history.</param>
 /// <param name="Problem">One line for the user in case the request has failed. It holds no credentials.</param>
-internal sealed record RestAnswer(HttpStatusCode? Status, JsonObject? Body, string Problem)
+public sealed record RestAnswer(HttpStatusCode? Status, JsonObject? Body, string Problem)
 {
     private const int MessageLengthMax = 400;
     private const HttpStatusCode LoginExpired = (HttpStatusCode)419;

@@ -11,7 +11,7 @@ namespace FastLog.Iceberg.Catalogs;
 /// <param name="warehouse">Chooses among the catalog's warehouses; null for its default.</param>
 /// <param name="namespaceName">The namespace of the tables.</param>
 /// <param name="folder">The location below which new tables lie; null to let the catalog choose.</param>
-internal sealed class RestCatalog(RestConnection connection, string? warehouse, string namespaceName, string? folder)
+public sealed class RestCatalog(RestConnection connection, string? warehouse, string namespaceName, string? folder)
     : ICatalog, IDisposable
 {
     private readonly string _namespaceRoute = $"namespaces/{Uri.EscapeDataString(namespaceName)}";

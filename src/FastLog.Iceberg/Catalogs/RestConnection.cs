@@ -7,7 +7,7 @@ using FastLog.Tiering.Stores;
 namespace FastLog.Iceberg.Catalogs;
 
 /// <summary>Sends requests to a REST catalog: logs in, and repeats those that are safe to repeat.</summary>
-internal sealed class RestConnection : IDisposable
+public sealed class RestConnection : IDisposable
 {
     private const string JsonType = "application/json";
     private const int AttemptsMax = 4;

@@ -5,7 +5,7 @@ using FastLog.Iceberg.Format;
 namespace FastLog.Iceberg.Catalogs;
 
 /// <summary>A snapshot's place in its table's history, which is read without allocating.</summary>
-internal readonly record struct SnapshotLink(long Id, long? ParentId, long SequenceNumber, bool IsOwn)
+public readonly record struct SnapshotLink(long Id, long? ParentId, long SequenceNumber, bool IsOwn)
 {
     private static readonly byte[] OwnKeyPrefix = Encoding.UTF8.GetBytes(Snapshot.OwnKeyPrefix);
 

@@ -1,7 +1,7 @@
 namespace FastLog.Iceberg.Columns;
 
 /// <summary>Running totals over all columns of a buffer.</summary>
-internal sealed class BufferUsage
+public sealed class BufferUsage
 {
     public long SizeBytes { get; set; }
 

@@ -7,7 +7,7 @@ namespace FastLog.Iceberg.Columns;
 /// An entry is its definition level, its repetition level and, unless it is null, its value. A value of variable width
 /// follows its length. No entry spans two blocks.
 /// </remarks>
-internal sealed class ColumnEntries(int valueDefinition, int width, BufferUsage usage)
+public sealed class ColumnEntries(int valueDefinition, int width, BufferUsage usage)
 {
     private const int LevelBytes = 2;
     private const int BlockBytesMin = 64;

@@ -8,7 +8,7 @@ namespace FastLog.Iceberg.Columns;
 /// Parquet stores only leaves. An entry's definition level says how much of the path to its leaf is present, and its
 /// repetition level says in which list on that path it starts a new element; 0 starts a row.
 /// </remarks>
-internal abstract class ColumnWriter
+public abstract class ColumnWriter
 {
     // An estimate for a writer's own objects, which are most of a wide buffer with few rows.
     private const int OverheadBytes = 256;

@@ -3,7 +3,7 @@ using FastLog.Iceberg.Format;
 namespace FastLog.Iceberg.Columns;
 
 /// <summary>Writes a field that has fields of its own. Its siblings may be written while it is open.</summary>
-internal abstract class GroupWriter : ColumnWriter
+public abstract class GroupWriter : ColumnWriter
 {
     protected GroupWriter(Field field, GroupWriter? parent, BufferUsage usage)
         : base(field, parent, usage)

@@ -8,7 +8,7 @@ using ParquetSharp;
 namespace FastLog.Iceberg.Columns;
 
 /// <summary>Writes a leaf. It also takes the narrower types that its column may have been widened from.</summary>
-internal sealed class PrimitiveWriter : ColumnWriter
+public sealed class PrimitiveWriter : ColumnWriter
 {
     private readonly BufferUsage _usage;
     private readonly Int128 _decimalLimit;

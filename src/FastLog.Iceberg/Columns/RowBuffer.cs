@@ -8,7 +8,7 @@ namespace FastLog.Iceberg.Columns;
 /// A field that is not written is null. A value that does not fit throws <see cref="InvalidDataException"/> with the
 /// reason, and its row must then be rolled back.
 /// </remarks>
-internal sealed class RowBuffer
+public sealed class RowBuffer
 {
     /// <summary>Limits the lists and maps of a row, where a small record could expand without bound.</summary>
     public const int RepeatedBytesMax = 64 << 20;

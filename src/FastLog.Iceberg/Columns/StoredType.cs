@@ -6,7 +6,7 @@ using ParquetSharp;
 namespace FastLog.Iceberg.Columns;
 
 /// <summary>How Iceberg has a primitive type stored in Parquet, and how many bytes a value takes in memory.</summary>
-internal readonly record struct StoredType(PhysicalType Physical, int Width)
+public readonly record struct StoredType(PhysicalType Physical, int Width)
 {
     public const int AnyWidth = -1;
     public const int NumberBytesMax = 16;

@@ -3,7 +3,7 @@ using FastLog.Iceberg.Format;
 namespace FastLog.Iceberg.Columns;
 
 /// <summary>Writes a struct: its fields in any order, each at most once.</summary>
-internal sealed class StructWriter(Field field, GroupWriter? parent, BufferUsage usage)
+public sealed class StructWriter(Field field, GroupWriter? parent, BufferUsage usage)
     : GroupWriter(field, parent, usage)
 {
     public ColumnWriter this[int index] => Children[index];

@@ -4,7 +4,7 @@ namespace FastLog.Iceberg.Files;
 /// The files of tables, by the absolute locations that Iceberg's metadata gives them. A file never changes. Every
 /// failure is an <see cref="IOException"/>, after which a write or deletion may or may not have happened. Thread-safe.
 /// </summary>
-internal interface ITableFiles
+public interface ITableFiles
 {
     /// <summary>Stores a file, completely or not at all. It is durable when this returns.</summary>
     Task WriteAsync(string location, ReadOnlyMemory<byte> bytes, CancellationToken cancellation);

@@ -1,7 +1,7 @@
 namespace FastLog.Iceberg.Format;
 
 /// <summary>A type of format version 2. Two types are equal if all their fields are, ids included.</summary>
-internal abstract record IcebergType
+public abstract record IcebergType
 {
     /// <summary>A struct's fields, a list's element, or a map's key and value.</summary>
     public abstract IReadOnlyList<Field> Children { get; }
@@ -13,7 +13,7 @@ internal abstract record IcebergType
 }
 
 /// <summary>A column, or a part of one. Readers match it by its id, which is 0 until a table has the field.</summary>
-internal sealed record Field(int Id, string Name, IcebergType Type, bool IsRequired)
+public sealed record Field(int Id, string Name, IcebergType Type, bool IsRequired)
 {
     /// <summary>The comment that engines show. Only the fields of a struct can store one.</summary>
     public string? Doc { get; init; }
@@ -26,7 +26,7 @@ internal sealed record Field(int Id, string Name, IcebergType Type, bool IsRequi
                 && Type.Children.Zip(other.Type.Children).All(pair => pair.First.IsLike(pair.Second)));
 }
 
-internal sealed record StructType(IReadOnlyList<Field> Fields) : IcebergType
+public sealed record StructType(IReadOnlyList<Field> Fields) : IcebergType
 {
     public override IReadOnlyList<Field> Children => Fields;
 

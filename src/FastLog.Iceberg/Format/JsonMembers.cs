@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 namespace FastLog.Iceberg.Format;
 
 /// <summary>Members of JSON objects. A missing or mistyped one is an <see cref="InvalidDataException"/>.</summary>
-internal static class JsonMembers
+public static class JsonMembers
 {
     /// <summary>Each nested struct of a schema takes three levels, so the usual limit of 64 is too low.</summary>
     public const int DepthMax = 512;

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace FastLog.Iceberg.Format;
 
 /// <summary>What a catalog is asked to create. It may give the fields other ids.</summary>
-internal sealed record NewTable(
+public sealed record NewTable(
     TableSchema Schema, TimePartitioning Partitioning, IReadOnlyDictionary<string, string> Properties)
 {
     /// <summary>The request to a REST catalog, which chooses the location if none is given.</summary>

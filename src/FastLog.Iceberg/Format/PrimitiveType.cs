@@ -3,7 +3,7 @@ using System.Globalization;
 namespace FastLog.Iceberg.Format;
 
 /// <summary>In lower case, these are the names that a table's metadata stores.</summary>
-internal enum PrimitiveKind
+public enum PrimitiveKind
 {
     Boolean,
     Int,
@@ -22,7 +22,7 @@ internal enum PrimitiveKind
 }
 
 /// <summary>A type without fields. Only a decimal has a precision and a scale, and only a fixed has a length.</summary>
-internal sealed record PrimitiveType(PrimitiveKind Kind, int Precision = 0, int Scale = 0, int Length = 0) : IcebergType
+public sealed record PrimitiveType(PrimitiveKind Kind, int Precision = 0, int Scale = 0, int Length = 0) : IcebergType
 {
     public static readonly PrimitiveType Boolean = new(PrimitiveKind.Boolean);
     public static readonly PrimitiveType Int = new(PrimitiveKind.Int);

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 namespace FastLog.Iceberg.Format;
 
 /// <summary>A table's contents after one commit: a manifest list names manifests, which name data files.</summary>
-internal sealed record Snapshot(
+public sealed record Snapshot(
     long Id,
     long? ParentId,
     long SequenceNumber,

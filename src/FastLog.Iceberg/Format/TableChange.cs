@@ -4,7 +4,7 @@ using FastLog.Records;
 namespace FastLog.Iceberg.Format;
 
 /// <summary>One commit: a catalog applies all its updates if all its requirements hold, and otherwise none.</summary>
-internal sealed record TableChange(IReadOnlyList<TableRequirement> Requirements, IReadOnlyList<TableUpdate> Updates)
+public sealed record TableChange(IReadOnlyList<TableRequirement> Requirements, IReadOnlyList<TableUpdate> Updates)
 {
     public const int MetadataLogEntriesMax = 10;
 

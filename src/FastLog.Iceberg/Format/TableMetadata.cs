@@ -7,7 +7,7 @@ namespace FastLog.Iceberg.Format;
 /// One version of a table. Tags, other branches, sort orders and statistics are not kept. That loses nothing: a REST
 /// catalog is sent only a <see cref="TableChange"/>, and no other engine writes to the built-in catalog.
 /// </summary>
-internal sealed record TableMetadata
+public sealed record TableMetadata
 {
     public const int FormatVersion = 2;
     public const string MainBranch = "main";

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace FastLog.Iceberg.Format;
 
 /// <summary>What a <see cref="TableChange"/> assumes about its table.</summary>
-internal abstract record TableRequirement
+public abstract record TableRequirement
 {
     /// <summary>What has happened if the requirement does not hold.</summary>
     public abstract string Conflict { get; }

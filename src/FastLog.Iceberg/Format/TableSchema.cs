@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace FastLog.Iceberg.Format;
 
 /// <summary>One version of a table's columns.</summary>
-internal sealed record TableSchema(int Id, StructType Root)
+public sealed record TableSchema(int Id, StructType Root)
 {
     private const string IdentifiersMember = "identifier-field-ids";
 

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace FastLog.Iceberg.Format;
 
 /// <summary>One step of a <see cref="TableChange"/>: applied by the built-in catalog, sent to any other.</summary>
-internal abstract record TableUpdate
+public abstract record TableUpdate
 {
     public abstract TableMetadata ApplyTo(TableMetadata table);
 

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace FastLog.Iceberg.Format;
 
 /// <summary>A new table has one of the first two. Its owner may choose any in a REST catalog.</summary>
-internal enum TimeGrain
+public enum TimeGrain
 {
     Day,
     Hour,
@@ -13,7 +13,7 @@ internal enum TimeGrain
 }
 
 /// <summary>A partition spec that FastLog can write: one unit of a timestamp column in UTC, or no field.</summary>
-internal sealed record TimePartitioning(int SourceId, TimeGrain Grain, string Name, int SpecId = 0, int FieldId = 1000)
+public sealed record TimePartitioning(int SourceId, TimeGrain Grain, string Name, int SpecId = 0, int FieldId = 1000)
 {
     /// <summary>The only column whose value a writer knows before it decodes a record.</summary>
     public const string SourceName = "kafka_timestamp";

@@ -9,7 +9,7 @@ using FastLog.Records;
 namespace FastLog.Iceberg.Rows;
 
 /// <summary>What a table's rows hold of keys and values.</summary>
-internal readonly record struct RowKind(ValueMode Keys, ValueMode Values, bool IsRejected = false)
+public readonly record struct RowKind(ValueMode Keys, ValueMode Values, bool IsRejected = false)
 {
     public static RowKind Rejected => new(ValueMode.Bytes, ValueMode.Bytes, IsRejected: true);
 
@@ -19,7 +19,7 @@ internal readonly record struct RowKind(ValueMode Keys, ValueMode Values, bool I
 }
 
 /// <summary>The columns that no record's schema decides, bound to one schema of a table.</summary>
-internal sealed class Envelope
+public sealed class Envelope
 {
     public const string TopicProperty = TableLayout.TopicProperty;
 

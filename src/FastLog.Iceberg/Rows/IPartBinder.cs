@@ -10,7 +10,7 @@ namespace FastLog.Iceberg.Rows;
 internal delegate Task<string?> EvolveTable(Func<TableMetadata, Evolution> decide);
 
 /// <summary>How a key or value is written, or why it is rejected. The default writes no columns.</summary>
-internal readonly record struct Binding(ValueDecoder? Decoder, string? Reason = null, SchemaLabel? Label = null);
+public readonly record struct Binding(ValueDecoder? Decoder, string? Reason = null, SchemaLabel? Label = null);
 
 /// <summary>Finds the columns for the keys or for the values of a topic. One thread at a time may use it.</summary>
 internal interface IPartBinder

@@ -8,7 +8,7 @@ using FastLog.Schemas.Rest;
 namespace FastLog.Iceberg.Rows;
 
 /// <summary>How a record's key and value are written.</summary>
-internal readonly record struct RowBinding(Binding Key, Binding Value)
+public readonly record struct RowBinding(Binding Key, Binding Value)
 {
     public string? Reason => Value.Reason ?? RecordPart.Key.Blame(Key.Reason);
 }

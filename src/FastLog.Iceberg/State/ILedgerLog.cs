@@ -1,7 +1,7 @@
 namespace FastLog.Iceberg.State;
 
 /// <summary>The compacted log under a <see cref="TableLedger"/>. Thread-safe.</summary>
-internal interface ILedgerLog : IAsyncDisposable
+public interface ILedgerLog : IAsyncDisposable
 {
     /// <summary>Creates the log unless it exists.</summary>
     Task CreateAsync(CancellationToken cancellation);

@@ -7,7 +7,7 @@ namespace FastLog.Iceberg.State;
 /// changes only when that would mislead them.</summary>
 /// <param name="Key">The kind of record, the table, and what else identifies it, with slashes between them.</param>
 /// <param name="Value">JSON; null for a tombstone.</param>
-internal sealed record LedgerRecord(string Key, byte[]? Value)
+public sealed record LedgerRecord(string Key, byte[]? Value)
 {
     public const string DefinitionKind = "table";
     public const string StatusKind = "writer";

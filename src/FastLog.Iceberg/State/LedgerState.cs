@@ -5,7 +5,7 @@ namespace FastLog.Iceberg.State;
 
 /// <summary>What the ledger's records add up to. Readers must agree whether or not the topic has been compacted, so an
 /// unreadable value removes its key like a tombstone.</summary>
-internal sealed record LedgerState
+public sealed record LedgerState
 {
     public static LedgerState Empty { get; } = new();
 

@@ -3,7 +3,7 @@ using FastLog.Schemas;
 namespace FastLog.Iceberg.State;
 
 /// <summary>The schema of keys or values that have no schema id: a subject's, or the text of a file.</summary>
-internal sealed record NamedSchema(SchemaType Type)
+public sealed record NamedSchema(SchemaType Type)
 {
     public string? Subject { get; init; }
 

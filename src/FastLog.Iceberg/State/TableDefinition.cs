@@ -4,7 +4,7 @@ using FastLog.Iceberg.Format;
 namespace FastLog.Iceberg.State;
 
 /// <summary>What becomes of a record's value, or of its key.</summary>
-internal enum ValueMode
+public enum ValueMode
 {
     /// <summary>One binary column.</summary>
     Bytes,
@@ -20,7 +20,7 @@ internal enum ValueMode
 }
 
 /// <summary>A request to write a topic as a table. Only a worker's settings say where that table lies.</summary>
-internal sealed record TableDefinition(string Name, string Topic)
+public sealed record TableDefinition(string Name, string Topic)
 {
     public const string RejectedSuffix = "_rejected";
 

@@ -4,7 +4,7 @@ namespace FastLog.Iceberg.State;
 /// Takes a table out of FastLog's own catalog, and asks the workers to delete its files. It names the folder, so it
 /// also voids a late commit, and leaves a new table of the same name alone.
 /// </summary>
-internal sealed record TableDrop(string Table, string Folder)
+public sealed record TableDrop(string Table, string Folder)
 {
     /// <summary>When a worker had deleted the files.</summary>
     public long? EmptiedMs { get; init; }

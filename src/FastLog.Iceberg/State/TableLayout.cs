@@ -6,7 +6,7 @@ namespace FastLog.Iceberg.State;
 /// The options that a stored table keeps for life. They are words, so that a pointer stays readable when a later
 /// release has more of them.
 /// </summary>
-internal sealed record TableLayout(string Topic, string Keys, string Values, string PartitionBy)
+public sealed record TableLayout(string Topic, string Keys, string Values, string PartitionBy)
 {
     public const string TopicProperty = "fastlog.topic";
     public const string TombstoneColumn = "kafka_tombstone";

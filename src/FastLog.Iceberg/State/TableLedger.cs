@@ -6,7 +6,7 @@ namespace FastLog.Iceberg.State;
 /// What a cluster knows of its tables: their definitions, each writer's status, and the pointers of FastLog's own
 /// catalog. It does no work between calls, and fails with <see cref="KafkaException"/>. Thread-safe.
 /// </summary>
-internal sealed class TableLedger(ILedgerLog log, TimeProvider? time = null) : IAsyncDisposable
+public sealed class TableLedger(ILedgerLog log, TimeProvider? time = null) : IAsyncDisposable
 {
     public const string Topic = "_fastlog_tables";
 

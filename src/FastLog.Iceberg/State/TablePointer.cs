@@ -1,7 +1,7 @@
 namespace FastLog.Iceberg.State;
 
 /// <summary>What became of an attempt to move a table's pointer.</summary>
-internal enum SwapOutcome
+public enum SwapOutcome
 {
     Won,
     Lost,
@@ -13,7 +13,7 @@ internal enum SwapOutcome
 /// <param name="Version">One above the version that the writer has read; 0 for a new table.</param>
 /// <param name="Nonce">Gives each proposal a key of its own, so that compaction never replaces the first one.</param>
 /// <param name="Location">The metadata file; empty if the record has the format of a later release.</param>
-internal sealed record TablePointer(string Table, long Version, Guid Nonce, string Location)
+public sealed record TablePointer(string Table, long Version, Guid Nonce, string Location)
 {
     /// <summary>The nonce of the version before.</summary>
     public Guid Parent { get; init; }

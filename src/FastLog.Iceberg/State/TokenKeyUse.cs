@@ -1,7 +1,7 @@
 namespace FastLog.Iceberg.State;
 
 /// <summary>What a key does to the access tokens of FastLog's own catalog.</summary>
-internal enum TokenKeyUse
+public enum TokenKeyUse
 {
     Signing,
 

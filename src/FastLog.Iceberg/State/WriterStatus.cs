@@ -5,7 +5,7 @@ using FastLog.Iceberg.Writing;
 namespace FastLog.Iceberg.State;
 
 /// <summary>What a worker last said of a table. Only reports read it: no commit depends on it.</summary>
-internal sealed record WriterStatus(string Table, string WriterId)
+public sealed record WriterStatus(string Table, string WriterId)
 {
     public const long HeartbeatMs = 30_000;
 

@@ -10,7 +10,7 @@ namespace FastLog.Iceberg.Status;
 /// <param name="Lag">Their offsets, up to the first open transaction; null if a partition does not answer.</param>
 /// <param name="Deleted">Those that the log has lost. A running writer may still hold them in memory.</param>
 /// <param name="RetentionWarning">Set when some have used three quarters of the topic's retention.</param>
-internal sealed record Backlog(long? Lag, IReadOnlyList<TableGap> Deleted, string? RetentionWarning)
+public sealed record Backlog(long? Lag, IReadOnlyList<TableGap> Deleted, string? RetentionWarning)
 {
     private const double WarningShare = 0.75;
 

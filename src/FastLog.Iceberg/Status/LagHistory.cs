@@ -4,7 +4,7 @@ namespace FastLog.Iceberg.Status;
 /// Where a topic's partitions ended in each of the last minutes, as far as the table has not got there. That shows how
 /// long records wait, whatever their timestamps say and however many are normal for the topic.
 /// </summary>
-internal sealed record LagHistory(IReadOnlyList<(long AtMs, IReadOnlyDictionary<int, long> Ends)> Marks)
+public sealed record LagHistory(IReadOnlyList<(long AtMs, IReadOnlyDictionary<int, long> Ends)> Marks)
 {
     private const long MinuteMs = TimeSpan.MillisecondsPerMinute;
     private const long GraceMs = 5 * MinuteMs;

@@ -1,6 +1,6 @@
 namespace FastLog.Iceberg.Status;
 
-internal enum MisfitCause
+public enum MisfitCause
 {
     /// <summary>A field's first column cannot hold the value.</summary>
     Type,
@@ -18,7 +18,7 @@ internal enum MisfitCause
 /// <summary>Values of plain JSON that a query does not find where it would look first.</summary>
 /// <param name="Cause">Only misfits of a type are counted for each field. The others count rows.</param>
 /// <param name="Column">The path of the field's first column, or else of the column that keeps the values.</param>
-internal sealed record Misfit(MisfitCause Cause, string Column)
+public sealed record Misfit(MisfitCause Cause, string Column)
 {
     private const int FrequentCountMin = 10;
 

@@ -8,7 +8,7 @@ namespace FastLog.Iceberg.Status;
 /// The misfits of a table, which all writers add up in a property with each commit. They are no part of its progress,
 /// since every snapshot repeats that, and earlier releases would drop them from it.
 /// </summary>
-internal static class Misfits
+public static class Misfits
 {
     public const string Key = "fastlog.misfits";
 

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace FastLog.Iceberg.Status;
 
 [JsonConverter(typeof(JsonStringEnumConverter<GapCause>))]
-internal enum GapCause
+public enum GapCause
 {
     Deleted,
     Truncated,
@@ -14,7 +14,7 @@ internal enum GapCause
 /// Offsets at which a table and its topic differ, up to but without <paramref name="ToOffset"/>. A replaced topic has
 /// -1 for partition and offsets, since nobody knows where it ended.
 /// </summary>
-internal sealed record TableGap(int Partition, long FromOffset, long ToOffset, GapCause Cause, long FoundMs)
+public sealed record TableGap(int Partition, long FromOffset, long ToOffset, GapCause Cause, long FoundMs)
 {
     public override string ToString() => Cause switch
     {

@@ -2,7 +2,7 @@ using FastLog.Iceberg.State;
 
 namespace FastLog.Iceberg.Status;
 
-internal enum TableState
+public enum TableState
 {
     Starting,
     Running,
@@ -12,7 +12,7 @@ internal enum TableState
 }
 
 /// <summary>How a table is doing, as the command line, health and the console show it.</summary>
-internal sealed record TableReport
+public sealed record TableReport
 {
     // Nothing closes a gap, so health would otherwise never recover.
     private const long GapReportedMs = 7 * TimeSpan.MillisecondsPerDay;

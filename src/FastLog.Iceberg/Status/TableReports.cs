@@ -4,7 +4,7 @@ using FastLog.Iceberg.State;
 namespace FastLog.Iceberg.Status;
 
 /// <summary>Reports on all tables, by name, from the ledger and the topics' offsets. It needs no writer.</summary>
-internal static class TableReports
+public static class TableReports
 {
     public static async Task<IReadOnlyList<TableReport>> ReadAsync(
         AdminClient admin, CancellationToken cancellationToken)

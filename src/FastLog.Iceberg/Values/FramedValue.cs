@@ -3,7 +3,7 @@ using FastLog.Schemas;
 namespace FastLog.Iceberg.Values;
 
 /// <summary>A record's value, split into the name of its schema and what the schema describes.</summary>
-internal readonly ref struct FramedValue
+public readonly ref struct FramedValue
 {
     private readonly ReadOnlySpan<byte> _headerIndexes;
 

@@ -6,7 +6,7 @@ namespace FastLog.Iceberg.Values;
 /// The keys of all maps in one record. Of a key that occurs twice, some engines hide one value and others fail the
 /// whole query.
 /// </summary>
-internal sealed class MapKeys : IEqualityComparer<MapKeys.Key>
+public sealed class MapKeys : IEqualityComparer<MapKeys.Key>
 {
     private const int KeptKeysMax = 2048;
     private const int KeptBytesMax = 64 << 10;
@@ -59,5 +59,5 @@ internal sealed class MapKeys : IEqualityComparer<MapKeys.Key>
 
     private ReadOnlySpan<byte> BytesOf(Key key) => CollectionsMarshal.AsSpan(_bytes).Slice(key.Start, key.Length);
 
-    internal readonly record struct Key(int Map, int Start, int Length);
+    public readonly record struct Key(int Map, int Start, int Length);
 }

@@ -3,7 +3,7 @@ using System.Text;
 namespace FastLog.Iceberg.Values;
 
 /// <summary>What a row says of its value's schema. The texts are in UTF-8, and null where there is none.</summary>
-internal sealed class SchemaLabel(string? name, SchemaOrigin origin)
+public sealed class SchemaLabel(string? name, SchemaOrigin origin)
 {
     public byte[]? Name { get; } = name is null ? null : Encoding.UTF8.GetBytes(name);
 
@@ -13,4 +13,4 @@ internal sealed class SchemaLabel(string? name, SchemaOrigin origin)
 }
 
 /// <summary>How a schema was found. It is bare if a table's options name it, and not the values.</summary>
-internal readonly record struct SchemaOrigin(int? Id, Guid? Guid = null, bool IsBare = false);
+public readonly record struct SchemaOrigin(int? Id, Guid? Guid = null, bool IsBare = false);

@@ -7,7 +7,7 @@ namespace FastLog.Iceberg.Values;
 /// <summary>
 /// Writes values of one schema into rows of one table schema: exactly, or not at all. One thread at a time may use it.
 /// </summary>
-internal abstract class ValueDecoder
+public abstract class ValueDecoder
 {
     /// <summary>
     /// The values in one record's lists and maps. An element counts once for each of its columns, since a few bytes

@@ -1,4 +1,4 @@
 namespace FastLog.Iceberg.Writing;
 
 /// <summary>The next offset to read, and the leader epoch of the record before it, or -1.</summary>
-internal readonly record struct Position(long Offset, int LeaderEpoch = -1);
+public readonly record struct Position(long Offset, int LeaderEpoch = -1);

@@ -8,7 +8,7 @@ namespace FastLog.Iceberg.Writing;
 /// Which records of a topic a table holds. Each commit stores this twice: in its snapshot's summary, which follows a
 /// rollback, and in a property, which outlives the snapshot when another engine compacts and expires.
 /// </summary>
-internal sealed record TableProgress(string ClusterId, string Topic, string TopicId)
+public sealed record TableProgress(string ClusterId, string Topic, string TopicId)
 {
     public const string Key = "fastlog.progress";
 

@@ -13,7 +13,7 @@ namespace FastLog.Iceberg.Writing;
 /// Writes all tables of the ledger in one process, together with any other workers. Its <paramref name="name"/> must
 /// differ from theirs, and should be the same after a restart. It disposes nothing that it is given.
 /// </summary>
-internal sealed class TableWorker(
+public sealed class TableWorker(
     string name,
     ClientOptions client,
     TableLedger ledger,

@@ -4,7 +4,7 @@ using FastLog.Load.Loads;
 namespace FastLog.Load.Commands;
 
 /// <summary><c>ceiling</c>: what the generator itself can do.</summary>
-public static class CeilingCommand
+internal static class CeilingCommand
 {
     /// <summary>Makes the command.</summary>
     public static Command Create()

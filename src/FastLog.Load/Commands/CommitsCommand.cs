@@ -4,7 +4,7 @@ using FastLog.Load.Loads;
 namespace FastLog.Load.Commands;
 
 /// <summary><c>commits</c>: a storm of offset commits by many groups.</summary>
-public static class CommitsCommand
+internal static class CommitsCommand
 {
     private const int ClosedInFlightMax = 4;
     private const int OpenInFlightMax = 1_000;

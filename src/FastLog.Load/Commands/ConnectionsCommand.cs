@@ -4,7 +4,7 @@ using FastLog.Load.Loads;
 namespace FastLog.Load.Commands;
 
 /// <summary><c>connections</c>: how fast clients can connect.</summary>
-public static class ConnectionsCommand
+internal static class ConnectionsCommand
 {
     private const int ClientsDefault = 16;
 

@@ -4,7 +4,7 @@ using FastLog.Load.Loads;
 namespace FastLog.Load.Commands;
 
 /// <summary><c>consume</c>: a topic is read from its start, or from its end on.</summary>
-public static class ConsumeCommand
+internal static class ConsumeCommand
 {
     /// <summary>Makes the command.</summary>
     public static Command Create()

@@ -4,7 +4,7 @@ using FastLog.Load.Loads;
 namespace FastLog.Load.Commands;
 
 /// <summary><c>end-to-end</c>: how long records take from the time they are meant to be sent to their consumer.</summary>
-public static class EndToEndCommand
+internal static class EndToEndCommand
 {
     private const double RateDefault = 20_000;
 

@@ -4,7 +4,7 @@ using FastLog.Load.Loads;
 namespace FastLog.Load.Commands;
 
 /// <summary><c>groups</c>: many groups with members at rest, their heartbeats running.</summary>
-public static class GroupsCommand
+internal static class GroupsCommand
 {
     private const string Classic = "classic";
     private const string Consumer = "consumer";

@@ -4,7 +4,7 @@ using FastLog.Load.Loads;
 namespace FastLog.Load.Commands;
 
 /// <summary><c>mixed</c>: consumers catch up with old records while producers go on.</summary>
-public static class MixedCommand
+internal static class MixedCommand
 {
     private const double RateDefault = 100_000;
 

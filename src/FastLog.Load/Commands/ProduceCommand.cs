@@ -4,7 +4,7 @@ using FastLog.Load.Loads;
 namespace FastLog.Load.Commands;
 
 /// <summary><c>produce</c>: a topic is filled, as fast as the broker acknowledges or at a rate.</summary>
-public static class ProduceCommand
+internal static class ProduceCommand
 {
     /// <summary>Makes the command.</summary>
     public static Command Create()

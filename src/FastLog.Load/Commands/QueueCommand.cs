@@ -5,7 +5,7 @@ using FastLog.Load.Queues;
 namespace FastLog.Load.Commands;
 
 /// <summary><c>queue</c>: how fast workers empty a queue.</summary>
-public static class QueueCommand
+internal static class QueueCommand
 {
     private const long RecordsDefault = 1_000_000;
     private const long RecordsMax = 1_000_000_000;

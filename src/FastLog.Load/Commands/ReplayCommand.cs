@@ -5,7 +5,7 @@ using FastLog.Load.Replay;
 namespace FastLog.Load.Commands;
 
 /// <summary><c>replay</c>: requests that are encoded once are sent again and again.</summary>
-public static class ReplayCommand
+internal static class ReplayCommand
 {
     private const int ConnectionsMax = 10_000;
     private const int GroupsMax = 100;

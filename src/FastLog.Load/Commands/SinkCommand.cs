@@ -8,7 +8,7 @@ namespace FastLog.Load.Commands;
 
 /// <summary><c>sink</c>, not shown in help: the process that <c>ceiling</c> starts. It prints its port and ends with its
 /// standard input.</summary>
-public static class SinkCommand
+internal static class SinkCommand
 {
     /// <summary>The command's name.</summary>
     public const string Name = "sink";

@@ -5,7 +5,7 @@ using FastLog.Load.Payloads;
 namespace FastLog.Load.Commands;
 
 /// <summary><c>transactions</c>: records are stored in transactions, one after the other.</summary>
-public static class TransactionsCommand
+internal static class TransactionsCommand
 {
     /// <summary>Makes the command.</summary>
     public static Command Create()

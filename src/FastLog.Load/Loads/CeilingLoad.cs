@@ -11,7 +11,7 @@ namespace FastLog.Load.Loads;
 /// <param name="settings">How to produce.</param>
 /// <param name="extent">How much.</param>
 /// <param name="target">The topic and its partitions; which broker is not looked at.</param>
-public sealed class CeilingLoad(LoadTarget target, ProduceSettings settings, LoadExtent extent)
+internal sealed class CeilingLoad(LoadTarget target, ProduceSettings settings, LoadExtent extent)
 {
     /// <summary>Runs it; ends early, with what was done until then, when it is cancelled.</summary>
     /// <param name="sinkCommand">The names of the command that makes this program a sink.</param>

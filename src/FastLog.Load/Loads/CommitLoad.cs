@@ -8,7 +8,7 @@ namespace FastLog.Load.Loads;
 
 /// <summary>Many groups commit offsets; at the end the broker must have the newest that it acknowledged to each.</summary>
 /// <remarks>In an open loop latencies run from the time a commit was meant to be sent, whenever it was.</remarks>
-public sealed class CommitLoad(LoadTarget target, CommitSettings settings, LoadExtent extent)
+internal sealed class CommitLoad(LoadTarget target, CommitSettings settings, LoadExtent extent)
 {
     /// <summary>Runs it; ends early, with what was done until then, when it is cancelled.</summary>
     /// <exception cref="LoadFailedException">A connection was lost, or an acknowledged offset.</exception>

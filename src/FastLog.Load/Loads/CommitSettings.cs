@@ -1,7 +1,7 @@
 namespace FastLog.Load.Loads;
 
 /// <summary>How offsets are committed.</summary>
-public sealed record CommitSettings
+internal sealed record CommitSettings
 {
     /// <summary>So many connections; the groups are dealt out to them in turn, so there are no more than groups.</summary>
     public int ConnectionsCount { get; init; } = 64;

@@ -11,7 +11,7 @@ namespace FastLog.Load.Loads;
 /// <param name="target">The broker; its topic is not looked at.</param>
 /// <param name="clientsCount">So many connect at the same time.</param>
 /// <param name="extent">How many connections are made.</param>
-public sealed class ConnectionLoad(LoadTarget target, int clientsCount, LoadExtent extent)
+internal sealed class ConnectionLoad(LoadTarget target, int clientsCount, LoadExtent extent)
 {
     /// <summary>Runs it; ends early, with what was done until then, when it is cancelled.</summary>
     /// <exception cref="KafkaException">The broker refuses a connection, or cannot be reached.</exception>

@@ -7,7 +7,7 @@ using FastLog.Load.Results;
 namespace FastLog.Load.Loads;
 
 /// <summary>Reads a topic as fast as it comes, and touches every record: its offset and its value.</summary>
-public sealed class ConsumeLoad(LoadTarget target, ConsumeSettings settings, LoadExtent extent)
+internal sealed class ConsumeLoad(LoadTarget target, ConsumeSettings settings, LoadExtent extent)
 {
     /// <summary>Whether the load ends with the records that the topic has at the start, and waits for no more.
     /// </summary>

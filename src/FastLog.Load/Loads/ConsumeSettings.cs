@@ -1,7 +1,7 @@
 namespace FastLog.Load.Loads;
 
 /// <summary>What to read and how.</summary>
-public sealed record ConsumeSettings
+internal sealed record ConsumeSettings
 {
     /// <summary>So many clients, each with a connection of its own; the partitions are dealt out to them in turn, so there
     /// can be no more of them than partitions.</summary>

@@ -11,7 +11,7 @@ namespace FastLog.Load.Loads;
 /// until a consumer had it.</summary>
 /// <remarks>Every value begins with that time, as a <see cref="SendStamp"/>; producers and consumers are in one
 /// process and so read one clock.</remarks>
-public sealed class EndToEndLoad(
+internal sealed class EndToEndLoad(
     LoadTarget target, ProduceSettings produce, ConsumeSettings consume, LoadExtent extent)
 {
     /// <summary>The smallest value that has room for the time.</summary>

@@ -8,7 +8,7 @@ namespace FastLog.Load.Loads;
 
 /// <summary>Many groups with members: how long they take to become stable, and what their heartbeats cost at rest.</summary>
 /// <remarks>A heartbeat's latency runs from the moment it is sent.</remarks>
-public sealed class GroupLoad(LoadTarget target, GroupSettings settings, TimeSpan rest)
+internal sealed class GroupLoad(LoadTarget target, GroupSettings settings, TimeSpan rest)
 {
     /// <summary>Runs it; ends early, with what was done until then, when it is cancelled.</summary>
     /// <exception cref="LoadFailedException">The groups do not become or stay stable, or a connection was lost.</exception>

@@ -1,7 +1,7 @@
 namespace FastLog.Load.Loads;
 
 /// <summary>How the groups of a load are.</summary>
-public sealed record GroupSettings
+internal sealed record GroupSettings
 {
     /// <summary>So many groups.</summary>
     public int GroupsCount { get; init; } = 1_000;

@@ -1,7 +1,7 @@
 namespace FastLog.Load.Loads;
 
 /// <summary>How much a load moves.</summary>
-public sealed record LoadExtent
+internal sealed record LoadExtent
 {
     /// <summary>It ends with so many records, over all clients ...</summary>
     public required long RecordsCount { get; init; }

@@ -1,7 +1,7 @@
 namespace FastLog.Load.Loads;
 
 /// <summary>The load did not go through as it should; no figure may be claimed from it.</summary>
-public sealed class LoadFailedException : Exception
+internal sealed class LoadFailedException : Exception
 {
     /// <summary>Without saying why.</summary>
     public LoadFailedException()

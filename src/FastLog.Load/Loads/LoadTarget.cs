@@ -6,7 +6,7 @@ using FastLog.Security;
 namespace FastLog.Load.Loads;
 
 /// <summary>Which topic of which broker a load runs against, and how the topic is made.</summary>
-public sealed record LoadTarget
+internal sealed record LoadTarget
 {
     /// <summary>HOST:PORT, or several divided by commas.</summary>
     public required string BootstrapServers { get; init; }

@@ -6,7 +6,7 @@ using FastLog.Protocol;
 namespace FastLog.Load.Loads;
 
 /// <summary>The topic that a load runs against.</summary>
-public static class LoadTopic
+internal static class LoadTopic
 {
     internal const string FlushMessages = "flush.messages";
     private const int DescribeTriesMax = 100;

@@ -15,7 +15,7 @@ namespace FastLog.Load.Loads;
 /// <param name="consume">How to read.</param>
 /// <param name="backlogRecordsCount">How many records are stored before the clock starts.</param>
 /// <param name="extent">The most to be produced meanwhile.</param>
-public sealed class MixedLoad(
+internal sealed class MixedLoad(
     LoadTarget target, ProduceSettings produce, ConsumeSettings consume, long backlogRecordsCount, LoadExtent extent)
 {
     /// <summary>Whether one more group reads the new records, for their end-to-end latency.</summary>

@@ -12,7 +12,7 @@ namespace FastLog.Load.Loads;
 /// queue in the generator's own buffer, so it bounds the broker's share from above and says little else. In an open loop
 /// it runs from the time the record was meant to be sent, whenever it was.
 /// </remarks>
-public sealed class ProduceLoad(LoadTarget target, ProduceSettings settings, LoadExtent extent)
+internal sealed class ProduceLoad(LoadTarget target, ProduceSettings settings, LoadExtent extent)
 {
     /// <summary>Runs it; ends early, with what was done until then, when it is cancelled.</summary>
     /// <exception cref="LoadFailedException">A record was not acknowledged.</exception>

@@ -5,7 +5,7 @@ using FastLog.Records;
 namespace FastLog.Load.Loads;
 
 /// <summary>What to produce and how.</summary>
-public sealed record ProduceSettings
+internal sealed record ProduceSettings
 {
     /// <summary>So many clients, each with a connection of its own.</summary>
     public int ProducersCount { get; init; } = 1;

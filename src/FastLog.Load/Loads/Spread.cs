@@ -1,7 +1,7 @@
 namespace FastLog.Load.Loads;
 
 /// <summary>How a producer's records are spread over partitions.</summary>
-public enum Spread
+internal enum Spread
 {
     /// <summary>Record by record over all partitions in turn: every partition's batch fills at the same pace, as keyed
     /// records do. The hardest case for a broker.</summary>

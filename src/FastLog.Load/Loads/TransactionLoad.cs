@@ -8,7 +8,7 @@ using FastLog.Load.Transactions;
 namespace FastLog.Load.Loads;
 
 /// <summary>Producers store records in transactions, one after the other, as fast as they are committed.</summary>
-public sealed class TransactionLoad(LoadTarget target, TransactionSettings settings, LoadExtent extent)
+internal sealed class TransactionLoad(LoadTarget target, TransactionSettings settings, LoadExtent extent)
 {
     /// <summary>Runs it; ends early, with what was done until then, when it is cancelled.</summary>
     /// <exception cref="LoadFailedException">A record was not acknowledged, or the broker refuses a

@@ -1,7 +1,7 @@
 namespace FastLog.Load.Loads;
 
 /// <summary>How records are stored in transactions.</summary>
-public sealed record TransactionSettings
+internal sealed record TransactionSettings
 {
     /// <summary>What records are like, and how many producers there are, each with a transactional id of its
     /// own.</summary>

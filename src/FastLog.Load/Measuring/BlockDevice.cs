@@ -5,7 +5,7 @@ namespace FastLog.Load.Measuring;
 
 /// <summary>A disk, as the kernel counts its work for all processes together.</summary>
 /// <param name="StatFile">Its <c>/sys/dev/block/MAJOR:MINOR/stat</c>.</param>
-public sealed partial record BlockDevice(string StatFile)
+internal sealed partial record BlockDevice(string StatFile)
 {
     private const int WorkingFolder = -100;
 
@@ -63,7 +63,7 @@ public sealed partial record BlockDevice(string StatFile)
 /// <param name="InFlightCount">Requests that it is working on now.</param>
 /// <param name="BusyMs">How long it had at least one request.</param>
 /// <param name="FlushesCount">Flushes of its write cache; null before Linux 5.5.</param>
-public readonly record struct DeviceCounts(long WrittenBytes, long InFlightCount, long BusyMs, long? FlushesCount)
+internal readonly record struct DeviceCounts(long WrittenBytes, long InFlightCount, long BusyMs, long? FlushesCount)
 {
     /// <summary>Write requests that it has completed.</summary>
     public long WritesCount { get; init; }

@@ -1,7 +1,7 @@
 namespace FastLog.Load.Measuring;
 
 /// <summary>Finds where a broker on this machine keeps its data.</summary>
-public static class DataFolders
+internal static class DataFolders
 {
     private const string LockName = "/.lock";
 

@@ -8,7 +8,7 @@ namespace FastLog.Load.Measuring;
 /// more than 18 minutes. Minimum, maximum, count and mean are exact. Any non-negative long fits. Not thread-safe: who
 /// records from several threads keeps one each, or a lock.
 /// </remarks>
-public sealed class LatencyHistogram
+internal sealed class LatencyHistogram
 {
     // HdrHistogram computes a bucket's width in 32 bits, so beyond this value its answers can be two buckets too low.
     private const long ReliableValueMax = 1L << 40;

@@ -1,7 +1,7 @@
 namespace FastLog.Load.Measuring;
 
 /// <summary>Takes latencies from any thread and gives them out twice: interval by interval, and all together.</summary>
-public sealed class LatencyRecorder
+internal sealed class LatencyRecorder
 {
     private readonly Lock _gate = new();
     private readonly LatencyHistogram _total = new();

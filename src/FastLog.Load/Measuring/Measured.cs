@@ -1,7 +1,7 @@
 namespace FastLog.Load.Measuring;
 
 /// <summary>What <see cref="Measurement"/> found.</summary>
-public sealed record Measured
+internal sealed record Measured
 {
     /// <summary>Wall time.</summary>
     public required double Seconds { get; init; }

@@ -5,7 +5,7 @@ namespace FastLog.Load.Measuring;
 /// <summary>One measured stretch: wall time, and what broker, generator and everybody else used meanwhile. The nodes of
 /// a cluster are one broker here.</summary>
 /// <remarks>Not thread-safe.</remarks>
-public sealed class Measurement
+internal sealed class Measurement
 {
     private readonly ProcessWatch[] _nodes;
     private readonly ProcessWatch _own;

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace FastLog.Load.Measuring;
 
 /// <summary>Reads the text of the files that Linux keeps about a process, as proc(5) describes them.</summary>
-public static class ProcFiles
+internal static class ProcFiles
 {
     /// <summary>Clock ticks per second in these files: USER_HZ, 100 in the kernel's ABI on every architecture that .NET
     /// runs on.</summary>
@@ -95,5 +95,5 @@ public static class ProcFiles
 /// <param name="StartTicks">When the process started, since boot: tells two processes with one pid apart.</param>
 /// <param name="MinorFaults">Pages mapped without reading them from storage, ended threads included.</param>
 /// <param name="HasEnded">The process is over, and is there only until its parent has asked how it ended.</param>
-public readonly record struct ProcessTimes(
+internal readonly record struct ProcessTimes(
     long UserTicks, long SystemTicks, long StartTicks, long MinorFaults, bool HasEnded = false);

@@ -1,7 +1,7 @@
 namespace FastLog.Load.Measuring;
 
 /// <summary>The process that is measured is not there.</summary>
-public sealed class ProcessGoneException : Exception
+internal sealed class ProcessGoneException : Exception
 {
     /// <summary>Without saying which.</summary>
     public ProcessGoneException()

@@ -5,7 +5,7 @@ namespace FastLog.Load.Measuring;
 /// <summary>Looks at a running process through <c>/proc</c>; costs it nothing.</summary>
 /// <param name="pid">The process.</param>
 /// <param name="procFolder">Where the kernel keeps its files.</param>
-public sealed class ProcessProbe(int pid, string procFolder = "/proc")
+internal sealed class ProcessProbe(int pid, string procFolder = "/proc")
 {
     private readonly string _folder = Path.Combine(procFolder, pid.ToString(CultureInfo.InvariantCulture));
 

@@ -1,7 +1,7 @@
 namespace FastLog.Load.Measuring;
 
 /// <summary>What a process had used at one moment, since it started.</summary>
-public sealed record ProcessSnapshot
+internal sealed record ProcessSnapshot
 {
     /// <summary>CPU time and page faults of all threads, ended ones included.</summary>
     public required ProcessTimes Times { get; init; }
@@ -22,7 +22,7 @@ public sealed record ProcessSnapshot
 /// <summary>How often threads gave way to others.</summary>
 /// <param name="Voluntary">Because they had to wait.</param>
 /// <param name="Involuntary">Because their time was up.</param>
-public readonly record struct ContextSwitches(long Voluntary, long Involuntary);
+internal readonly record struct ContextSwitches(long Voluntary, long Involuntary);
 
 /// <summary>What <c>/proc/PID/io</c> says, for all threads, ended ones included.</summary>
 /// <param name="ReadCalls">Calls like read (syscr).</param>
@@ -30,5 +30,5 @@ public readonly record struct ContextSwitches(long Voluntary, long Involuntary);
 /// <param name="WriteCallBytes">Bytes given to calls like write (wchar).</param>
 /// <param name="ReadBytes">Bytes that came from storage (read_bytes).</param>
 /// <param name="WrittenBytes">Bytes of pages made dirty (write_bytes).</param>
-public readonly record struct ProcessIo(
+internal readonly record struct ProcessIo(
     long ReadCalls, long WriteCalls, long WriteCallBytes, long ReadBytes, long WrittenBytes);

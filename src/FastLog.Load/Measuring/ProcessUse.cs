@@ -1,7 +1,7 @@
 namespace FastLog.Load.Measuring;
 
 /// <summary>What a process used between two moments.</summary>
-public sealed record ProcessUse
+internal sealed record ProcessUse
 {
     /// <summary>CPU time in the program, of all its threads, ended ones included; in steps of 10 ms.</summary>
     public required double CpuUserSeconds { get; init; }

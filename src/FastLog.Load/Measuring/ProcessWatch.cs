@@ -7,7 +7,7 @@ namespace FastLog.Load.Measuring;
 /// Context switches are the reason to look more than twice: the kernel keeps them a thread, so those of a thread that
 /// ends are known only as far as somebody looked before. All else is counted for the whole process. Not thread-safe.
 /// </remarks>
-public sealed class ProcessWatch
+internal sealed class ProcessWatch
 {
     private readonly Func<ProcessSnapshot> _take;
     private readonly ProcessSnapshot _first;

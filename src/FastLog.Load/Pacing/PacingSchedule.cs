@@ -4,7 +4,7 @@ namespace FastLog.Load.Pacing;
 /// The times at which one producer's records are meant to be sent: evenly spaced, whatever happened to those before. It
 /// has no clock: it says when the next one is due, and is told when that was taken.
 /// </summary>
-public struct PacingSchedule
+internal struct PacingSchedule
 {
     private readonly long _startNs;
     private readonly double _intervalNs;

@@ -19,7 +19,7 @@ public enum KeyChoice
 /// <summary>Which keys records have.</summary>
 /// <param name="Choice">How one is chosen.</param>
 /// <param name="KeysCount">How many different ones there are; 0 without keys.</param>
-public readonly record struct KeyDistribution(KeyChoice Choice, int KeysCount)
+internal readonly record struct KeyDistribution(KeyChoice Choice, int KeysCount)
 {
     /// <summary>The most different keys.</summary>
     public const int KeysCountMax = 100_000_000;

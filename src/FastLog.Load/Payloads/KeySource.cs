@@ -3,7 +3,7 @@ using System.Globalization;
 namespace FastLog.Load.Payloads;
 
 /// <summary>Chooses keys. A key is <c>key-</c> and nine digits, so all are of one size.</summary>
-public sealed class KeySource
+internal sealed class KeySource
 {
     /// <summary>The size of every key.</summary>
     public const int KeyBytes = 13;

@@ -6,7 +6,7 @@ namespace FastLog.Load.Payloads;
 /// One stretch of bytes, made once, of which every value is a part: so making a value costs nothing, and a seed makes
 /// the same again. Never changed, so all producers share one.
 /// </summary>
-public sealed class PayloadStretch
+internal sealed class PayloadStretch
 {
     private readonly byte[] _bytes;
     private readonly int[] _starts;

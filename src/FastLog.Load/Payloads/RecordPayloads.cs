@@ -3,7 +3,7 @@ namespace FastLog.Load.Payloads;
 /// <summary>The values of one producer's records: parts of a stretch that all share, one behind the other.</summary>
 /// <remarks>No two neighbours are equal. A value of lines starts where a line starts and is cut to its size, so the last
 /// line of one is rarely whole.</remarks>
-public sealed class RecordPayloads
+internal sealed class RecordPayloads
 {
     /// <summary>The stretch stays in a CPU's second-level cache.</summary>
     private const int SmallStartsBytes = 64 * 1024;

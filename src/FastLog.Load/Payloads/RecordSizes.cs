@@ -5,7 +5,7 @@ namespace FastLog.Load.Payloads;
 /// <summary>The sizes of values: all the same, or evenly spread between two bounds.</summary>
 /// <param name="MinBytes">The smallest, 0 or more.</param>
 /// <param name="MaxBytes">The largest.</param>
-public readonly record struct RecordSizes(int MinBytes, int MaxBytes)
+internal readonly record struct RecordSizes(int MinBytes, int MaxBytes)
 {
     private const string UniformPrefix = "uniform:";
 

@@ -2,7 +2,7 @@ namespace FastLog.Load.Queues;
 
 /// <summary>A broker with one work queue, as <see cref="QueueLoad"/> drives it. Disposing closes its connections.
 /// </summary>
-public interface IQueueBroker : IAsyncDisposable
+internal interface IQueueBroker : IAsyncDisposable
 {
     /// <summary>Creates the queue and connects the workers, each by itself.</summary>
     Task OpenAsync(CancellationToken cancellationToken);

@@ -7,7 +7,7 @@ namespace FastLog.Load.Queues;
 
 /// <summary>Fills a queue, then measures how fast workers that do nothing else take and acknowledge all of it.
 /// </summary>
-public sealed class QueueLoad(LoadTarget target, IQueueBroker broker, QueueSettings settings, LoadExtent extent)
+internal sealed class QueueLoad(LoadTarget target, IQueueBroker broker, QueueSettings settings, LoadExtent extent)
 {
     private const int AddedBytesMax = 1024 * 1024;
 

@@ -4,4 +4,4 @@ namespace FastLog.Load.Queues;
 /// <param name="WorkersCount">Workers, each with a connection of its own.</param>
 /// <param name="BatchRecordsMax">How many records a worker takes and acknowledges at once.</param>
 /// <param name="RecordSizeBytes">The size of a value, which begins with the record's number.</param>
-public sealed record QueueSettings(int WorkersCount, int BatchRecordsMax, int RecordSizeBytes);
+internal sealed record QueueSettings(int WorkersCount, int BatchRecordsMax, int RecordSizeBytes);

@@ -6,7 +6,7 @@ namespace FastLog.Load.Queues;
 
 /// <summary>Checks that each numbered record is delivered exactly once, and counts acknowledgements.</summary>
 /// <remarks>Thread-safe.</remarks>
-public sealed class QueueTally
+internal sealed class QueueTally
 {
     private readonly TaskCompletionSource _complete = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly QueueSettings _settings;

@@ -13,7 +13,7 @@ namespace FastLog.Load.Replay;
 /// the kernel's send and receive, so the broker is the limit even where it shares its cores with the load.
 /// </summary>
 /// <remarks>Nothing is retried: the first error ends the load, a change of leader too.</remarks>
-public sealed class ReplayLoad(LoadTarget target, ReplaySettings settings, LoadExtent extent)
+internal sealed class ReplayLoad(LoadTarget target, ReplaySettings settings, LoadExtent extent)
 {
     private const int ReadersPerLeader = 4;
 

@@ -4,7 +4,7 @@ using FastLog.Records;
 namespace FastLog.Load.Replay;
 
 /// <summary>Which requests a <see cref="ReplayLoad"/> sends, and on how many connections.</summary>
-public sealed record ReplaySettings
+internal sealed record ReplaySettings
 {
     /// <summary>Connections over all leaders. Each leader gets at least one.</summary>
     public int ConnectionsCount { get; init; } = 4;

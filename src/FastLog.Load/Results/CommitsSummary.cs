@@ -1,7 +1,7 @@
 namespace FastLog.Load.Results;
 
 /// <summary>What is told of a load that commits offsets, beside what is told of all; its commits stand as records.</summary>
-public sealed record CommitsSummary
+internal sealed record CommitsSummary
 {
     /// <summary>The groups that committed.</summary>
     public required int GroupsCount { get; init; }

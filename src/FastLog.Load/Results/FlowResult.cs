@@ -1,7 +1,7 @@
 namespace FastLog.Load.Results;
 
 /// <summary>One direction of a load: what was stored, or what was read.</summary>
-public sealed record FlowResult
+internal sealed record FlowResult
 {
     /// <summary>Producers or consumers, each with connections of its own.</summary>
     public required int ClientsCount { get; init; }

@@ -1,7 +1,7 @@
 namespace FastLog.Load.Results;
 
 /// <summary>What is told of a load of groups, beside what is told of all; their heartbeats stand as records.</summary>
-public sealed record GroupsSummary
+internal sealed record GroupsSummary
 {
     /// <summary><c>classic</c> or <c>consumer</c>.</summary>
     public required string Protocol { get; init; }

@@ -4,7 +4,7 @@ using FastLog.Load.Measuring;
 namespace FastLog.Load.Results;
 
 /// <summary>Percentiles, in milliseconds; none is more than 0.4 % above the exact one.</summary>
-public sealed record LatencySummary
+internal sealed record LatencySummary
 {
     /// <summary>How many latencies these are.</summary>
     public long Count { get; init; }

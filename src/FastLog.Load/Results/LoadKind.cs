@@ -1,7 +1,7 @@
 namespace FastLog.Load.Results;
 
 /// <summary>What a load did.</summary>
-public enum LoadKind
+internal enum LoadKind
 {
     /// <summary>Records were stored.</summary>
     Produce,

@@ -9,7 +9,7 @@ namespace FastLog.Load.Results;
 /// <summary>The result of one load: what was moved, how fast, and at what cost. This is what <c>--json</c> prints.</summary>
 /// <remarks>Bytes and gigabytes (10^9) are those of the values alone, without what the protocol adds. A replay
 /// never looks into batches, so it counts their bytes as they are sent and stored.</remarks>
-public sealed record LoadResult
+internal sealed record LoadResult
 {
     /// <summary>The name that a report shows.</summary>
     public string Scenario { get; init; } = "";

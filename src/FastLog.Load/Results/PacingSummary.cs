@@ -5,7 +5,7 @@ namespace FastLog.Load.Results;
 /// <summary>How well an open loop kept its own times. What is late here is the generator's fault, or that of the full
 /// buffer before a broker that does not keep up; it is part of the latencies either way, since these count from the
 /// intended time.</summary>
-public sealed record PacingSummary
+internal sealed record PacingSummary
 {
     /// <summary>The rate that was asked for, over all producers.</summary>
     public required double TargetRecordsPerSecond { get; init; }

@@ -4,7 +4,7 @@ using FastLog.Load.Measuring;
 namespace FastLog.Load.Results;
 
 /// <summary>What tables show of results, on the terminal and in the report alike.</summary>
-public static class ResultColumns
+internal static class ResultColumns
 {
     /// <summary>What is shown where a result has no such figure.</summary>
     public const string Nothing = "-";

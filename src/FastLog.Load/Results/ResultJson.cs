@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 namespace FastLog.Load.Results;
 
 /// <summary>How results are written for machines: camelCase names, enums by name.</summary>
-public static class ResultJson
+internal static class ResultJson
 {
     private static readonly JsonSerializerOptions OneLine = new(JsonSerializerDefaults.Web)
     {

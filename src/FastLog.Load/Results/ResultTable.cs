@@ -6,7 +6,7 @@ using Spectre.Console;
 namespace FastLog.Load.Results;
 
 /// <summary>Prints results for a person.</summary>
-public static class ResultTable
+internal static class ResultTable
 {
     /// <summary>One result: a line for every figure and condition that it has, then its warnings.</summary>
     public static void Print(LoadResult result)

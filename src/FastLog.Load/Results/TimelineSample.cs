@@ -2,7 +2,7 @@ namespace FastLog.Load.Results;
 
 /// <summary>What happened in one interval of a load, for drawing it over time.</summary>
 /// <remarks>Counts are of this interval alone. CPU times come in steps of 10 ms.</remarks>
-public sealed record TimelineSample
+internal sealed record TimelineSample
 {
     /// <summary>When the interval ended, in seconds since the clock started.</summary>
     public required double AtSeconds { get; init; }

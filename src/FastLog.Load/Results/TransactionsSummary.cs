@@ -1,7 +1,7 @@
 namespace FastLog.Load.Results;
 
 /// <summary>What is told of a load of transactions, beside what is told of all.</summary>
-public sealed record TransactionsSummary
+internal sealed record TransactionsSummary
 {
     /// <summary>Transactions committed while the clock ran.</summary>
     public required long TransactionsCount { get; init; }

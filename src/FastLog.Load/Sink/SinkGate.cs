@@ -3,7 +3,7 @@ using FastLog.Network;
 namespace FastLog.Load.Sink;
 
 /// <summary>Lets acknowledgements through, or holds them until it is opened again, as a broker does that hangs.</summary>
-public sealed class SinkGate
+internal sealed class SinkGate
 {
     private readonly Lock _gate = new();
     private readonly List<PendingResponse> _held = [];

@@ -5,7 +5,7 @@ namespace FastLog.Load.Sink;
 
 /// <summary>A listener that acknowledges every produce request and keeps nothing: what a generator can do against it is the
 /// generator's own ceiling.</summary>
-public sealed class SinkServer : IAsyncDisposable
+internal sealed class SinkServer : IAsyncDisposable
 {
     private readonly PinnedBlockPool _pool = new();
     private readonly SocketListener _listener;

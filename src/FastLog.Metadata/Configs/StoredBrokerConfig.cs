@@ -5,7 +5,7 @@ namespace FastLog.Metadata.Configs;
 
 /// <summary>Lays the stored values of a broker over those of its file, and leaves out only those that cannot be used.
 /// </summary>
-internal static class StoredBrokerConfig
+public static class StoredBrokerConfig
 {
     /// <summary>The configuration in force. No stored value makes this fail.</summary>
     public static BrokerConfig Read(

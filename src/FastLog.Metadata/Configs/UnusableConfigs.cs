@@ -7,7 +7,7 @@ using FastLog.Security.Quotas;
 namespace FastLog.Metadata.Configs;
 
 /// <summary>Finds all that the metadata stores for this node and that is not in force.</summary>
-internal static class UnusableConfigs
+public static class UnusableConfigs
 {
     // Health is asked for often, and a resource's values are one object until they change.
     private static readonly ConditionalWeakTable<IReadOnlyDictionary<string, string>, IReadOnlyList<UnusableConfig>>

@@ -3,7 +3,7 @@ using FastLog.Metadata.Images;
 namespace FastLog.Metadata.Control;
 
 /// <summary>All ailments that one node sees in its cluster. Immutable; look-ups allocate nothing.</summary>
-internal sealed class Ailments(Ailment[] all)
+public sealed class Ailments(Ailment[] all)
 {
     public static Ailments None { get; } = new([]);
 

@@ -8,7 +8,7 @@ namespace FastLog.Metadata.Control;
 /// their logs. A new controller begins with new sessions. The time comes in with each call.
 /// </summary>
 /// <param name="timeoutMs">broker.session.timeout.ms: a broker that is silent for longer is taken for gone.</param>
-internal sealed class BrokerSessions(long timeoutMs)
+public sealed class BrokerSessions(long timeoutMs)
 {
     private readonly Dictionary<int, Session> _sessions = [];
 

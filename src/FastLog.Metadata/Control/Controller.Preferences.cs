@@ -13,10 +13,10 @@ public sealed partial class Controller
     private Handover? _preferring;
 
     /// <summary>Notes which nodes are faulty now, so that no preference makes them leaders.</summary>
-    internal void NoteAilments(Ailments ailments) => _ailments = ailments;
+    public void NoteAilments(Ailments ailments) => _ailments = ailments;
 
     /// <summary>Whether a log directory of any broker is slow, or was a moment ago.</summary>
-    internal bool IsAiling(Guid directoryId) =>
+    public bool IsAiling(Guid directoryId) =>
         _ailments.All.Any(ailment => ailment.Kind == AilmentKind.SlowDisk && ailment.DirectoryId == directoryId);
 
     private async Task FollowPreferencesAsync()

@@ -90,7 +90,7 @@ public sealed partial class Controller
     /// <summary>Has well replicas take over from ailing ones.</summary>
     /// <param name="ailments">What is wrong with the nodes; asked when the turn comes.</param>
     /// <returns>None, or why it could not be done.</returns>
-    internal async Task<ErrorCode> StepBackAsync(Func<Ailments> ailments)
+    public async Task<ErrorCode> StepBackAsync(Func<Ailments> ailments)
     {
         var (error, _, changedCount) = await DecideAsync(
             (image, _) => _state.StepBack(image, ailments()), isAtomic: false).ConfigureAwait(false);

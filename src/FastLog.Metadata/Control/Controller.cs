@@ -17,7 +17,7 @@ namespace FastLog.Metadata.Control;
 public sealed partial class Controller : IDisposable
 {
     /// <summary>The name by which operators set its logger's level; it does not follow the namespace.</summary>
-    internal const string LoggerName = "FastLog.Cluster.Controller";
+    public const string LoggerName = "FastLog.Cluster.Controller";
 
     private static readonly TimeSpan TimerPeriodMax = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan HandoverLookPeriod = TimeSpan.FromMilliseconds(25);
@@ -88,10 +88,10 @@ public sealed partial class Controller : IDisposable
     public bool IsActive => _queue.IsOpen;
 
     /// <inheritdoc cref="DecisionQueue.Decisions"/>
-    internal QueueProgress Decisions => _queue.Decisions;
+    public QueueProgress Decisions => _queue.Decisions;
 
     /// <inheritdoc cref="DecisionQueue.Commits"/>
-    internal QueueProgress Commits => _queue.Commits;
+    public QueueProgress Commits => _queue.Commits;
 
     internal ControllerState State => _state;
 
@@ -113,17 +113,17 @@ public sealed partial class Controller : IDisposable
 
     /// <summary>Changes what the broker was given, and has all who follow its configuration follow again.</summary>
     /// <param name="change">Changes it.</param>
-    internal ValueTask<TResult> ReconfigureAsync<TResult>(Func<MetadataImage, TResult> change) =>
+    public ValueTask<TResult> ReconfigureAsync<TResult>(Func<MetadataImage, TResult> change) =>
         ValueTask.FromResult(_metadata.Reconfigure(change));
 
     /// <inheritdoc cref="DecisionQueue.Resign"/>
-    internal void Resign() => _queue.Resign();
+    public void Resign() => _queue.Resign();
 
     /// <summary>Answers all further requests with NOT_CONTROLLER, and ends when those at work are committed.</summary>
-    internal Task EndDecidingAsync() => _queue.CloseAsync();
+    public Task EndDecidingAsync() => _queue.CloseAsync();
 
     /// <summary>Lets the request at work finish and answers all others with NOT_CONTROLLER.</summary>
-    internal async Task CloseAsync()
+    public async Task CloseAsync()
     {
         Dispose();
         await _queue.CloseAsync().ConfigureAwait(false);

@@ -30,7 +30,7 @@ public sealed record ControllerOptions
     public IReadOnlyList<IMetadataRecord>? Bootstrap { get; init; }
 
     /// <summary>Which log directories new replicas avoid, by their ids.</summary>
-    internal Func<Guid, bool> IsSlow { get; init; } = _ => false;
+    public Func<Guid, bool> IsSlow { get; init; } = _ => false;
 
     /// <summary>The options that a node's configuration asks for.</summary>
     public static ControllerOptions From(LiveBrokerConfig config)

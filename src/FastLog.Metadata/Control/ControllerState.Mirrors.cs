@@ -12,7 +12,7 @@ public sealed partial class ControllerState
     private const int MirrorNotesMax = 100_000;
 
     /// <summary>The mirror as a request to create or update it would leave it.</summary>
-    internal static MirrorImage Updated(MirrorImage mirror, AlterMirrorRequest request) => mirror with
+    public static MirrorImage Updated(MirrorImage mirror, AlterMirrorRequest request) => mirror with
     {
         BootstrapServers = request.BootstrapServers ?? mirror.BootstrapServers,
         BytesPerSecond = request.BytesPerSecond < 0 ? mirror.BytesPerSecond : request.BytesPerSecond,
@@ -25,7 +25,7 @@ public sealed partial class ControllerState
 
     /// <summary>Null unless a request would have stored secrets sent to an address that they were not given for.
     /// </summary>
-    internal static Refusal? CheckSecretsStay(MirrorImage mirror, AlterMirrorRequest request)
+    public static Refusal? CheckSecretsStay(MirrorImage mirror, AlterMirrorRequest request)
     {
         var known = HostAndPort.TryParseList(mirror.BootstrapServers) ?? [];
         var hasSecrets = mirror.Properties.Keys.Any(
@@ -41,7 +41,7 @@ public sealed partial class ControllerState
     }
 
     /// <summary>Null when all nodes can read the records of mirrors.</summary>
-    internal static Refusal? CheckMirrorsAreKnown(MetadataImage image)
+    public static Refusal? CheckMirrorsAreKnown(MetadataImage image)
     {
         const string Feature = FeatureLevels.MirrorVersion;
         var fault = image.Features.ContainsKey(Feature) ? null

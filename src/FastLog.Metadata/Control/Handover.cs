@@ -9,7 +9,7 @@ namespace FastLog.Metadata.Control;
 /// made again until it passes.
 /// </summary>
 /// <param name="startedMs">When the decision was first wanted.</param>
-internal sealed class Handover(long startedMs)
+public sealed class Handover(long startedMs)
 {
     /// <summary>A leader that is not ready by then is replaced all the same: it may be the reason for the
     /// change.</summary>

@@ -6,7 +6,7 @@ namespace FastLog.Metadata.Control;
 
 /// <summary>Says in the log when partitions are left without a leader, who or what can give them one, and what they
 /// have lost when they go on.</summary>
-internal static class LeaderlessPartitions
+public static class LeaderlessPartitions
 {
     /// <summary>Tells of the partitions to which a change does this; one line for all that wait for the same
     /// brokers.</summary>

@@ -6,7 +6,7 @@ namespace FastLog.Metadata.Control;
 /// <param name="LeaderEpoch">The leader epoch in which it looked; the report says nothing of another.</param>
 /// <param name="End">Where the log ends.</param>
 /// <param name="HighWatermark">How far it knows the log to be committed.</param>
-internal readonly record struct ReplicaReport(int LeaderEpoch, LogEnd End, long HighWatermark)
+public readonly record struct ReplicaReport(int LeaderEpoch, LogEnd End, long HighWatermark)
 {
     /// <summary>The partition epoch whose handover a leader is ready for; -1 for none.</summary>
     public int HandoverEpoch { get; init; } = -1;

@@ -8,7 +8,7 @@ using FastLog.Security.Authentication.Scram;
 namespace FastLog.Metadata.Credentials;
 
 /// <summary>The SCRAM users and delegation tokens of one image. A view that copies nothing.</summary>
-internal sealed class CredentialImage(KeptRecords kept)
+public sealed class CredentialImage(KeptRecords kept)
 {
     /// <summary>The length of the cluster's secret.</summary>
     public const int SecretBytes = 64;

@@ -4,7 +4,7 @@ using FastLog.Security.Authentication.Scram;
 namespace FastLog.Metadata.Credentials;
 
 /// <summary>Credentials as the metadata keeps them.</summary>
-internal static class ScramRecords
+public static class ScramRecords
 {
     public static UserScramCredentialRecord Of(
         string name, ScramMechanism mechanism, ScramCredential credential) => new()

@@ -22,7 +22,7 @@ public sealed class AclImage
     }
 
     /// <summary>The ACLs that come or go.</summary>
-    internal static IEnumerable<(AclBinding Acl, bool IsAdded)> ChangesIn(MetadataDelta delta)
+    public static IEnumerable<(AclBinding Acl, bool IsAdded)> ChangesIn(MetadataDelta delta)
     {
         foreach (var (before, after) in delta.ChangesOf<AccessControlEntryRecord>())
         {

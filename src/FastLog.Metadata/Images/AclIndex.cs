@@ -7,7 +7,7 @@ namespace FastLog.Metadata.Images;
 
 /// <summary>The stored ACLs by resource name and principal, so that the controller finds one without reading the
 /// others. Kafka may have stored the same ACL under several ids. Immutable.</summary>
-internal sealed class AclIndex
+public sealed class AclIndex
 {
     // Less than every ACL of the same name and principal.
     private static readonly AclBinding Least = new(

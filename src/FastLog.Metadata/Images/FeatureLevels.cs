@@ -61,10 +61,10 @@ public static class FeatureLevels
     internal const short OldestMetadataVersionWithCordons = 30;
 
     /// <summary>From metadata.version 23 (4.0-IV1) to 29 records have the same formats.</summary>
-    internal const short OldestEqualMetadataVersion = 23;
+    public const short OldestEqualMetadataVersion = 23;
 
     /// <summary>3.9-IV0: from here on kraft.version may be 1.</summary>
-    internal const short OldestMetadataVersionWithVoters = 21;
+    public const short OldestMetadataVersionWithVoters = 21;
 
     /// <summary>3.7-IV2: from here on the metadata has the directories of replicas.</summary>
     internal const short OldestMetadataVersionWithDirectories = 17;
@@ -79,7 +79,7 @@ public static class FeatureLevels
     internal const short OldestMetadataVersionWithTokens = 14;
 
     /// <summary>3.5-IV2: from here on the metadata has SCRAM credentials.</summary>
-    internal const short OldestMetadataVersionWithScram = 11;
+    public const short OldestMetadataVersionWithScram = 11;
 
     private const short OldestMetadataVersion = 7;
 
@@ -179,14 +179,14 @@ public static class FeatureLevels
 
     /// <summary>Whether the metadata has a place for the directories of replicas; older controllers refuse
     /// them.</summary>
-    internal static bool HasDirectories(MetadataImage image) =>
+    public static bool HasDirectories(MetadataImage image) =>
         image.Features.GetValueOrDefault(MetadataVersion) >= OldestMetadataVersionWithDirectories;
 
     /// <summary>Refuses a cluster whose features this broker cannot work with: it would read records wrong, or not at
     /// all.</summary>
     /// <param name="features">The cluster's features and their levels.</param>
     /// <exception cref="RaftException">One is unknown, or its level is; the message names it.</exception>
-    internal static void Check(IReadOnlyDictionary<string, short> features)
+    public static void Check(IReadOnlyDictionary<string, short> features)
     {
         foreach (var (name, level) in features)
         {

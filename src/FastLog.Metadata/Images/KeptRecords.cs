@@ -9,7 +9,7 @@ namespace FastLog.Metadata.Images;
 /// What the metadata says of quotas, ACLs, credentials and tokens: the newest record of each, kept as it is. Immutable;
 /// a change copies no other record.
 /// </summary>
-internal sealed class KeptRecords
+public sealed class KeptRecords
 {
     // A key begins with its kind, which gives the order that Kafka writes them in.
     private const string QuotaKind = "1 ";

@@ -35,7 +35,7 @@ public sealed class LiveQuotas
         image.Kept.Find(KeptRecords.KeyOf(record)!) is ClientQuotaRecord known ? ValueOf(known) : null;
 
     /// <summary>The quotas that are set, and with null those that are removed.</summary>
-    internal static IEnumerable<(QuotaEntity Entity, string Key, double? Value)> ChangesIn(MetadataDelta delta) =>
+    public static IEnumerable<(QuotaEntity Entity, string Key, double? Value)> ChangesIn(MetadataDelta delta) =>
         from change in delta.ChangesOf<ClientQuotaRecord>()
         let record = change.After ?? change.Before
         let entity = EntityOf(record)

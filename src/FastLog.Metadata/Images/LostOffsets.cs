@@ -10,7 +10,7 @@ public sealed record LostOffsets(long FirstOffset, long EndOffset)
         firstOffset < endOffset ? new(firstOffset, endOffset) : null;
 
     /// <summary>The range that covers an earlier loss too.</summary>
-    internal LostOffsets And(LostOffsets? earlier) => earlier is null
+    public LostOffsets And(LostOffsets? earlier) => earlier is null
         ? this
         : new(Math.Min(FirstOffset, earlier.FirstOffset), Math.Max(EndOffset, earlier.EndOffset));
 }

@@ -35,13 +35,13 @@ public sealed class MetadataDelta
         TouchedTopicIds.Where(id => After.FindTopic(id) is null).Select(Before.FindTopic).OfType<TopicImage>();
 
     /// <summary>Replicas that a reassignment took away; a snapshot tells of none.</summary>
-    internal IReadOnlyList<RemovedReplica> RemovedReplicas { get; init; } = [];
+    public IReadOnlyList<RemovedReplica> RemovedReplicas { get; init; } = [];
 
     /// <summary>The keys of all <see cref="KeptRecords"/> that were made, changed or removed.</summary>
     internal IReadOnlyList<string> TouchedKeptKeys { get; init; } = [];
 
     /// <summary>Whether a snapshot replaced the image, instead of records changing it.</summary>
-    internal bool IsFromSnapshot { get; private init; }
+    public bool IsFromSnapshot { get; private init; }
 
     /// <summary>All that may differ between two images of which nobody knows the records between them.</summary>
     internal static MetadataDelta Between(MetadataImage before, MetadataImage after) => new(
@@ -68,4 +68,4 @@ public sealed class MetadataDelta
 }
 
 /// <summary>A broker that a partition was moved away from.</summary>
-internal readonly record struct RemovedReplica(Guid TopicId, int Index, int BrokerId);
+public readonly record struct RemovedReplica(Guid TopicId, int Index, int BrokerId);

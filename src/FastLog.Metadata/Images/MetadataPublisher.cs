@@ -51,7 +51,7 @@ public sealed class MetadataPublisher : ILogFollower
     public long BytesSinceSnapshot => Volatile.Read(ref _bytesSinceSnapshot);
 
     /// <summary>Completes when this node's healthy data disks have done what <see cref="Current"/> asks.</summary>
-    internal Func<Task> WhenSettledAsync { get; init; } = () => Task.CompletedTask;
+    public Func<Task> WhenSettledAsync { get; init; } = () => Task.CompletedTask;
 
     /// <summary>Where those go on who wait for an image.</summary>
     internal BackgroundWork Background { get; init; } = BackgroundWork.OnPool;
@@ -160,7 +160,7 @@ public sealed class MetadataPublisher : ILogFollower
 
     /// <summary>Reports all that the newest image has, as one change. Then it reports each change just before
     /// <see cref="Current"/> shows it, so that what is made of the changes is never older than the image.</summary>
-    internal void Prepare(Action<MetadataDelta> prepare)
+    public void Prepare(Action<MetadataDelta> prepare)
     {
         lock (_publishing)
         {

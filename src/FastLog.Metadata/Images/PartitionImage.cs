@@ -64,10 +64,10 @@ public sealed record PartitionImage
     public int ReplicationFactor => Replicas.Length - AddingReplicas.Length;
 
     /// <summary>The replicas that were given every committed record.</summary>
-    internal IEnumerable<int> Holders => Isr.Union(EligibleLeaderReplicas).Union(Succession.FormerIsr);
+    public IEnumerable<int> Holders => Isr.Union(EligibleLeaderReplicas).Union(Succession.FormerIsr);
 
     /// <summary>Whether it has several <see cref="Holders"/>. Every read asks, so it allocates nothing.</summary>
-    internal bool HasSeveralHolders =>
+    public bool HasSeveralHolders =>
         (Isr.Length > 0 ? Isr : EligibleLeaderReplicas.Length > 0 ? EligibleLeaderReplicas : Succession.FormerIsr)
             is [var one, ..]
         && (Isr.ContainsAnyExcept(one)
@@ -81,7 +81,7 @@ public sealed record PartitionImage
     /// Whether a replica's word counts that the log was committed so far, and is not on record yet. One that was left
     /// behind may tell of records that an unclean election has given up since.
     /// </summary>
-    internal bool IsFloorRaisedBy(int brokerId, long lostEndOffset) =>
+    public bool IsFloorRaisedBy(int brokerId, long lostEndOffset) =>
         lostEndOffset > Succession.Floor.Offset
         && (Holders.Contains(brokerId)
             ? Succession.Doubted.Contains(brokerId) && Succession.Unsynced.Contains(brokerId)

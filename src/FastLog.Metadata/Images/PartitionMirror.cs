@@ -4,7 +4,7 @@ namespace FastLog.Metadata.Images;
 public sealed record PartitionMirror
 {
     /// <summary>How far a switch moves the leader epoch beyond the last known one of the source.</summary>
-    internal const int EpochMargin = 1_000;
+    public const int EpochMargin = 1_000;
 
     /// <summary>Where the log was cut when the mirror took over an existing topic.</summary>
     public long CutOffset { get; init; }

@@ -4,7 +4,7 @@ using FastLog.Protocol.Messages;
 namespace FastLog.Metadata.Images;
 
 /// <summary>The records about partitions, in both directions: to images and from them.</summary>
-internal static class PartitionRecords
+public static class PartitionRecords
 {
     /// <summary>In a <see cref="PartitionChangeRecord"/>: the leader and its epoch stay.</summary>
     public const int NoLeaderChange = -2;

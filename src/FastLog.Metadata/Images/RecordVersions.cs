@@ -5,7 +5,7 @@ namespace FastLog.Metadata.Images;
 
 /// <summary>Which version of each record Kafka writes from metadata.version 23 (4.0-IV1) on. The versions with cordons
 /// are used only where there are cordons, which takes metadata.version 30.</summary>
-internal static class RecordVersions
+public static class RecordVersions
 {
     public static MetadataRecord Versioned(IMetadataRecord record) => new(record, VersionOf(record));
 

@@ -96,7 +96,7 @@ public static class RemoteRecords
         }
     }
 
-    internal static RemoteSegment[] SegmentsOf(RemoteLogRecord record) =>
+    public static RemoteSegment[] SegmentsOf(RemoteLogRecord record) =>
     [
         .. record.Segments.Select(data => new RemoteSegment(
             data.Id, data.FirstOffset, data.EndOffset, data.SizeInBytes, data.MaxTimestampMs, data.LeaderEpoch)),

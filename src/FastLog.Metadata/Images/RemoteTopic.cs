@@ -8,7 +8,7 @@ public sealed record RemoteTopic(RemoteFolder Folder)
 {
     private readonly RemoteLog _empty = new(Folder);
 
-    internal ImmutableSortedDictionary<int, RemoteLog> Logs { get; init; } =
+    public ImmutableSortedDictionary<int, RemoteLog> Logs { get; init; } =
         ImmutableSortedDictionary<int, RemoteLog>.Empty;
 
     /// <summary>What a partition has there, which may be nothing yet.</summary>

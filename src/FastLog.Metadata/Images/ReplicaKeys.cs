@@ -8,7 +8,7 @@ namespace FastLog.Metadata.Images;
 /// broker whose file sets them. So a broker registers each key that its file sets as a feature, with the value as the
 /// highest level. Every controller stores those, Kafka's too, and no cluster has a level of them.
 /// </summary>
-internal static class ReplicaKeys
+public static class ReplicaKeys
 {
     public const string Factor = "default.replication.factor";
     public const string Minimum = "min.insync.replicas";

@@ -10,7 +10,7 @@ namespace FastLog.Metadata.Images;
 /// Writes the newest image as a snapshot every so often, on every node, so that its log can be cut. One snapshot is
 /// written at a time, and nobody waits for it.
 /// </summary>
-public sealed class SnapshotGenerator : IDisposable
+internal sealed class SnapshotGenerator : IDisposable
 {
     // .NET's timers go no further.
     private const long TimerMsMax = uint.MaxValue - 1;

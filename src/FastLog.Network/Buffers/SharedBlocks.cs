@@ -7,7 +7,7 @@ namespace FastLog.Network;
 /// Keeps received bytes without a copy while their reader goes on: it owns a share of their blocks. It can be used
 /// again, and then allocates nothing. One thread at a time.
 /// </summary>
-internal sealed class SharedBlocks
+public sealed class SharedBlocks
 {
     private readonly List<BlockSegment> _segments = [];
     private int _used;

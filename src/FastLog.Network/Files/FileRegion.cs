@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Records;
@@ -53,10 +54,12 @@ public sealed class FileRegion : IExternalRecords, IDisposable
     internal ReadOnlyMemory<byte> Memory { get; private set; }
 
     /// <summary>The threads that read what is not in memory; null for a file outside of the log directories.</summary>
-    internal DiskExecutor? Disk { get; set; }
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public DiskExecutor? Disk { get; set; }
 
     /// <summary>Who waits for such a read.</summary>
-    internal DiskClass DiskClass { get; set; }
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public DiskClass DiskClass { get; set; }
 
     /// <summary>Whether an output owns the region: it was written, and is released with the response.</summary>
     public bool IsWritten { get; internal set; }

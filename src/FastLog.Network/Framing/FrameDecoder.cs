@@ -4,7 +4,7 @@ using System.Buffers.Binary;
 namespace FastLog.Network;
 
 /// <summary>What <see cref="FrameDecoder.TryTake"/> found at the start of a buffer.</summary>
-public enum FrameStatus
+internal enum FrameStatus
 {
     /// <summary>A whole frame was taken.</summary>
     Complete,
@@ -19,7 +19,7 @@ public enum FrameStatus
 /// <summary>
 /// Cuts a stream of bytes into frames: a size as big-endian i32, then that many bytes. Pure; holds nothing.
 /// </summary>
-public static class FrameDecoder
+internal static class FrameDecoder
 {
     /// <summary>The length of the size field.</summary>
     public const int SizeFieldBytes = 4;

@@ -4,7 +4,7 @@ using FastLog.Records;
 namespace FastLog.Network;
 
 // The chain of blocks: which one is received into next, and when one is given back.
-public sealed partial class TransportPipeReader
+internal sealed partial class TransportPipeReader
 {
     private int FreshBlockBytes => Math.Min(_freshBlockBytes, AheadBytesMax);
 

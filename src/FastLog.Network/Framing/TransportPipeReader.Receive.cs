@@ -4,7 +4,7 @@ using System.Threading.Tasks.Sources;
 namespace FastLog.Network;
 
 // Waiting for the transport: the reader is itself the source of the pending read.
-public sealed partial class TransportPipeReader : IValueTaskSource<ReadResult>
+internal sealed partial class TransportPipeReader : IValueTaskSource<ReadResult>
 {
     ReadResult IValueTaskSource<ReadResult>.GetResult(short token) => _pending.GetResult(token);
 

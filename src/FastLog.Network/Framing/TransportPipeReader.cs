@@ -24,7 +24,7 @@ namespace FastLog.Network;
 /// <para>Used by one reading task; only <see cref="CancelPendingRead"/> may be called from elsewhere.</para>
 /// </remarks>
 [SuppressMessage("Design", "CA1001", Justification = "A PipeReader ends with Complete, which disposes the source.")]
-public sealed partial class TransportPipeReader : PipeReader
+internal sealed partial class TransportPipeReader : PipeReader
 {
     private readonly TransportLayer _transport;
     private readonly PinnedBlockPool _pool;

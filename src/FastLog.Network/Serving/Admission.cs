@@ -1,7 +1,7 @@
 namespace FastLog.Network;
 
 /// <summary>Whether a request may be taken from the received bytes.</summary>
-internal enum Admission
+public enum Admission
 {
     /// <summary>Yes, it was charged.</summary>
     Admitted,

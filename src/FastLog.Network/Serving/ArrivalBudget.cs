@@ -14,7 +14,7 @@ namespace FastLog.Network;
 /// </remarks>
 /// <param name="bytesMax">The bound; less than 0 for none.</param>
 /// <param name="requestBytesMax">The size of the largest request.</param>
-internal sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
+public sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
 {
     // The requests of a line are a quarter as long as those of the line before it. One more line is for nodes.
     private const int SizesCount = 8;
@@ -237,7 +237,7 @@ internal sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
     }
 
     /// <summary>The requests of about one size that are at the bound.</summary>
-    internal sealed class Line
+    public sealed class Line
     {
         /// <summary>The oldest comes first.</summary>
         public LinkedList<Claim> Waiting { get; } = new();
@@ -273,7 +273,7 @@ internal sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
 
     /// <summary>What one connection has, for one request after the other.</summary>
     /// <param name="wake">Has the connection ask again.</param>
-    internal sealed class Claim(Action wake)
+    public sealed class Claim(Action wake)
     {
         private LinkedListNode<Claim>? _place;
 

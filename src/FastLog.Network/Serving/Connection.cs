@@ -96,7 +96,7 @@ public sealed class Connection
 
     /// <summary>Whether the peer is known to have Nagle's algorithm off, so that it never waits for an acknowledgement.
     /// </summary>
-    internal bool PeerHasNoDelay { get; set; }
+    public bool PeerHasNoDelay { get; set; }
 
     internal QuickAcks QuickAcks { get; } = new();
 
@@ -107,18 +107,18 @@ public sealed class Connection
     internal Socket Socket => _transport.Socket;
 
     /// <summary>Whether the peer is a part of this node's own process.</summary>
-    internal bool IsInProcess => _transport is InProcessTransport;
+    public bool IsInProcess => _transport is InProcessTransport;
 
-    internal ResponseQueue Queue { get; }
+    public ResponseQueue Queue { get; }
 
     /// <summary>What the peer says that it is. That counts once it has logged in.</summary>
-    internal PeerKind Kind => HasProved ? _kind : PeerKind.Unknown;
+    public PeerKind Kind => HasProved ? _kind : PeerKind.Unknown;
 
     /// <summary>The limit of connections that this one came in beyond; null if it was within.</summary>
     internal int? ExceededLimit { get; init; }
 
     /// <summary>The request being processed, for a handler that keeps it in <see cref="SharedBlocks"/>.</summary>
-    internal ReadOnlySequence<byte> Frame { get; set; }
+    public ReadOnlySequence<byte> Frame { get; set; }
 
     /// <summary>The largest request of a client that has to log in and has not yet; null for others.</summary>
     internal int? LoginRequestBytesMax { get; private set; }
@@ -143,7 +143,7 @@ public sealed class Connection
 
     /// <summary>Notes what a request says of the peer.</summary>
     /// <returns>False if the connection was closed, because it has a place that is not for clients.</returns>
-    internal bool TryIntroduce(PeerKind kind)
+    public bool TryIntroduce(PeerKind kind)
     {
         if (kind == PeerKind.Client && ExceededLimit is not null)
         {

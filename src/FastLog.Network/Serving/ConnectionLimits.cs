@@ -20,7 +20,7 @@ public sealed record ConnectionLimits(
 {
     /// <summary>Whether nodes and operators get in beyond <see cref="Max"/>: see <see cref="ConnectionReserve"/>.
     /// </summary>
-    internal bool HasReserve { get; init; }
+    public bool HasReserve { get; init; }
 
     /// <summary>How many connections a listener may have.</summary>
     public int On(string listenerName) =>

@@ -1,7 +1,7 @@
 namespace FastLog.Network;
 
 /// <summary>What the peer of a connection says that it is.</summary>
-internal enum PeerKind
+public enum PeerKind
 {
     /// <summary>It has not said so yet, or has not logged in.</summary>
     Unknown,

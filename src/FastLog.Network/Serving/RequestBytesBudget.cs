@@ -10,7 +10,7 @@ namespace FastLog.Network;
 /// <param name="bytesMax">The bound; less than 0 for none.</param>
 /// <param name="bytesFree">A request of so many bytes does not wait.</param>
 /// <param name="headroomBytes">How far beyond the bound short requests are still taken.</param>
-internal sealed class RequestBytesBudget(long bytesMax, long bytesFree = -1, long headroomBytes = 0)
+public sealed class RequestBytesBudget(long bytesMax, long bytesFree = -1, long headroomBytes = 0)
 {
     private readonly Lock _gate = new();
     private readonly Queue<ResponseQueue> _waiting = new();

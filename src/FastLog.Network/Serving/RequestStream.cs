@@ -8,8 +8,8 @@ public sealed class RequestStream
 {
     /// <summary>Whether the requests of other connections may wait for these, so that a short one has to be taken even
     /// while those fill the memory.</summary>
-    internal bool IsWaitedFor { get; init; }
+    public bool IsWaitedFor { get; init; }
 
     /// <summary>Whether these requests count against <see cref="NetworkOptions.WriteBytesMax"/>.</summary>
-    internal bool IsOfWrites { get; init; }
+    public bool IsOfWrites { get; init; }
 }

@@ -3,7 +3,7 @@ using FastLog.Platform;
 namespace FastLog.Network;
 
 /// <content>How a connection ends: with its answers, or without them.</content>
-internal sealed partial class ResponseQueue
+public sealed partial class ResponseQueue
 {
     /// <summary>No further request is admitted.</summary>
     /// <returns>True when nothing is left to be answered.</returns>

@@ -1,7 +1,7 @@
 namespace FastLog.Network;
 
 /// <content>Whether there is memory for a request.</content>
-internal sealed partial class ResponseQueue
+public sealed partial class ResponseQueue
 {
     // Enough to keep a disk's thread busy, and so little that a disk that hangs leaves memory for the others.
     private const long KeptBytesMax = 2 * 1024 * 1024;

@@ -15,7 +15,7 @@ namespace FastLog.Network;
 /// together. At other times the thread that completes a response, which may be the disk's flusher, makes the sending
 /// a <see cref="FollowUp"/>.</para>
 /// </remarks>
-internal sealed partial class ResponseQueue(
+public sealed partial class ResponseQueue(
     Connection connection, RequestBytesBudget budget, RequestBytesBudget? writes, NetworkOptions options)
     : IThreadPoolWorkItem
 {

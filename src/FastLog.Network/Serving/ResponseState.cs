@@ -1,7 +1,7 @@
 namespace FastLog.Network;
 
 /// <summary>Where a <see cref="PendingResponse"/> is in its life. Changed under the gate of its queue.</summary>
-internal enum ResponseState
+public enum ResponseState
 {
     /// <summary>In the pool.</summary>
     Free,

@@ -164,7 +164,7 @@ public sealed class SocketListener : IAsyncDisposable
     /// <summary>Serves a client in this process like one of a listener, and returns its end of the connection.
     /// </summary>
     /// <exception cref="SocketException">The listener has stopped.</exception>
-    internal TransportLayer ConnectInProcess(string listenerName)
+    public TransportLayer ConnectInProcess(string listenerName)
     {
         if (_stop.IsCancellationRequested)
         {

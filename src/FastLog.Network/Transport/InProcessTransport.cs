@@ -65,7 +65,7 @@ internal sealed class InProcessTransport : TransportLayer, IAcceptedSocket
 }
 
 /// <summary>Leads all connections of a client to a node in its own process, whatever address they name.</summary>
-internal sealed class InProcessChannels(Func<TransportLayer> connect) : IChannelBuilder
+public sealed class InProcessChannels(Func<TransportLayer> connect) : IChannelBuilder
 {
     /// <exception cref="SocketException">The node has stopped listening.</exception>
     public TransportLayer Connect() => connect();

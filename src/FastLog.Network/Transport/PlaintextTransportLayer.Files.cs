@@ -20,7 +20,7 @@ namespace FastLog.Network.Transport;
 //
 // Throughput varied by a factor of two between runs of the same way, and no way was ahead in it. From 128 KiB on, the
 // copy that is saved counts more than the two calls that are added.
-public sealed partial class PlaintextTransportLayer
+internal sealed partial class PlaintextTransportLayer
 {
     /// <summary>Regions below this size are read.</summary>
     public const int SendfileBytesMin = 128 * 1024;

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 namespace FastLog.Network.Transport;
 
 /// <summary>Carries bytes as they are: each call is one call of the socket.</summary>
-public sealed partial class PlaintextTransportLayer : TransportLayer
+internal sealed partial class PlaintextTransportLayer : TransportLayer
 {
     private readonly bool _usesSendfile;
 

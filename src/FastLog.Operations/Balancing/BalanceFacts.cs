@@ -54,7 +54,7 @@ public sealed record SeenPartition(
     public double BytesPerSecond { get; init; }
 
     /// <summary>The racks that should lead it; null for any.</summary>
-    internal LeaderPreference? Preference { get; init; }
+    public LeaderPreference? Preference { get; init; }
 }
 
 /// <summary>All that automatic balancing decides by.</summary>

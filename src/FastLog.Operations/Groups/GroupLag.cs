@@ -24,7 +24,7 @@ public sealed record PartitionLag(
     internal bool IsShared { get; init; }
 
     /// <summary>The records in a partition without a committed offset, which has no lag; otherwise null.</summary>
-    internal long? Uncommitted => Committed is null && !IsShared ? UnreadCount : null;
+    public long? Uncommitted => Committed is null && !IsShared ? UnreadCount : null;
 
     /// <summary>Whether nothing is left to read.</summary>
     internal bool IsDone => (Lag ?? UnreadCount) == 0 && !IsBeyondEnd;
@@ -34,7 +34,7 @@ public sealed record PartitionLag(
 
     /// <summary>The age of the first unread record; 0 without one, and null if unknown. Without a committed offset it
     /// is unknown, because the member may have begun at the end.</summary>
-    internal long? BehindMs => Lag == 0 ? 0 : Committed is null ? null : Unread?.AgeMs;
+    public long? BehindMs => Lag == 0 ? 0 : Committed is null ? null : Unread?.AgeMs;
 
     /// <summary>What the leader found from the committed offset on; null if it was not asked or did not answer.
     /// </summary>

@@ -3,7 +3,7 @@ using FastLog.Client;
 namespace FastLog.Operations.Groups;
 
 /// <summary>All that the command line and the console show of one group.</summary>
-internal sealed record GroupReport(
+public sealed record GroupReport(
     GroupLag Lag, GroupOutlook? Outlook, int? CoordinatorId, IReadOnlyList<GroupRebalance> Rebalances)
 {
     public GroupStanding Standing { get; } = GroupStanding.Of(Lag.Partitions, Lag.Group.State).With(Outlook);

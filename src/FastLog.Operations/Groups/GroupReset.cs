@@ -25,7 +25,7 @@ public sealed record GroupReset(
 
     /// <summary>The time that was understood, in UTC; null when none was given.</summary>
     [JsonInclude]
-    internal string? Time { get; private init; }
+    public string? Time { get; private init; }
 
     /// <summary>Whether it must be a share group, which also makes one of a group that does not exist yet.</summary>
     private bool IsShareWanted { get; init; }

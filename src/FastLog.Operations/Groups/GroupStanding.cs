@@ -9,7 +9,7 @@ namespace FastLog.Operations.Groups;
 /// <param name="Expired">The offsets that were deleted before it read them.</param>
 /// <param name="HasMembers">Whether consumers have joined it.</param>
 /// <param name="Outlook">Its trend.</param>
-internal sealed record GroupStanding(long? BehindMs, long Expired, bool HasMembers, GroupOutlook Outlook)
+public sealed record GroupStanding(long? BehindMs, long Expired, bool HasMembers, GroupOutlook Outlook)
 {
     private const long OutlookAgeMsMax = 15_000;
 

@@ -11,7 +11,7 @@ public sealed record SurveyedGroup(GroupListing Group, IReadOnlyDictionary<strin
     public long? Lag => GroupSurvey.Sum(Topics.Values);
 
     /// <summary>Whether the lag leaves out a partition, because its leader did not tell its end offset.</summary>
-    internal bool IsPartial { get; init; }
+    public bool IsPartial { get; init; }
 
     /// <summary>Its lag in time, without a trend.</summary>
     internal GroupStanding Standing { get; init; } = GroupStanding.Of([], Group.State);

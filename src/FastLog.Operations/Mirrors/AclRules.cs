@@ -18,7 +18,7 @@ internal sealed record AclDifference(AclBinding Acl, bool IsAtSource)
 }
 
 /// <summary>The names of some topics, groups or transactional ids, by the cluster on which they live.</summary>
-internal sealed record Residents(HashSet<string> Here, HashSet<string> AtSource)
+public sealed record Residents(HashSet<string> Here, HashSet<string> AtSource)
 {
     /// <summary>Those that this cluster uses for itself. Unlike <see cref="Here"/>, none came by this mirror.</summary>
     public HashSet<string> Own { get; init; } = [];
@@ -32,7 +32,7 @@ internal sealed record Residents(HashSet<string> Here, HashSet<string> AtSource)
 /// deletes only the ones that it has noted as the source's.</remarks>
 /// <param name="view">The mirror.</param>
 /// <param name="residents">The resources by their type.</param>
-internal sealed class AclRules(MirrorView view, Dictionary<AclResourceType, Residents> residents)
+public sealed class AclRules(MirrorView view, Dictionary<AclResourceType, Residents> residents)
 {
     private enum Owner
     {

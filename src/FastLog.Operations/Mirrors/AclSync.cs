@@ -7,7 +7,7 @@ namespace FastLog.Operations.Mirrors;
 /// <summary>Reads the ACLs of both sides, and makes the changes that <see cref="AclRules"/> finds.</summary>
 /// <param name="link">The clusters.</param>
 /// <param name="isCopying">Whether a topic is still copied. It is asked right before each change.</param>
-internal sealed class AclSync(MirrorLink link, Func<string, bool> isCopying)
+public sealed class AclSync(MirrorLink link, Func<string, bool> isCopying)
 {
     private const int CreationsAtOnceMax = 1_000;
 

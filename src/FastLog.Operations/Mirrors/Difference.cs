@@ -3,7 +3,7 @@ namespace FastLog.Operations.Mirrors;
 /// <summary>One way in which a copy is not like its source.</summary>
 /// <param name="Text">What differs, and what the operator can do if the sync cannot repair it.</param>
 /// <param name="Kind">What it means for the mirror.</param>
-internal record Difference(string Text, DifferenceKind Kind = DifferenceKind.Open)
+public record Difference(string Text, DifferenceKind Kind = DifferenceKind.Open)
 {
     /// <summary>The item and what it is here. It stays the same while only the source changes, so a difference with
     /// the same key at a later look has not been repaired in between.</summary>
@@ -27,7 +27,7 @@ internal record Difference(string Text, DifferenceKind Kind = DifferenceKind.Ope
 }
 
 /// <summary>What a difference means for a mirror.</summary>
-internal enum DifferenceKind
+public enum DifferenceKind
 {
     /// <summary>The mirror is not in sync until it is repaired.</summary>
     Open,
@@ -43,7 +43,7 @@ internal enum DifferenceKind
 /// <summary>What one part of the sync has found by reading both clusters. Nothing has been changed yet.</summary>
 /// <param name="Differences">All differences.</param>
 /// <param name="ApplyAsync">Repairs those that can be repaired, and returns the others.</param>
-internal sealed record Comparison(List<Difference> Differences, Func<Task<List<Difference>>> ApplyAsync)
+public sealed record Comparison(List<Difference> Differences, Func<Task<List<Difference>>> ApplyAsync)
 {
     /// <summary>How much older than the reading the state is that the copy has afterwards.</summary>
     public long LagMs { get; init; }

@@ -7,7 +7,7 @@ namespace FastLog.Operations.Mirrors;
 /// <param name="Partition">The partition.</param>
 /// <param name="TopicId">The copy's topic id.</param>
 /// <param name="Span">The offsets.</param>
-internal sealed record GapNote(TopicAndPartition Partition, Guid TopicId, OffsetSpan Span)
+public sealed record GapNote(TopicAndPartition Partition, Guid TopicId, OffsetSpan Span)
 {
     public string Name => string.Create(
         CultureInfo.InvariantCulture, $"{Partition.Topic}/{Partition.Partition}/{TopicId}/{Span.First}/{Span.End}");

@@ -3,7 +3,7 @@ using FastLog.Records;
 namespace FastLog.Operations.Mirrors;
 
 /// <summary>The offsets from a first one up to an end, which is not among them.</summary>
-internal readonly record struct OffsetSpan(long First, long End)
+public readonly record struct OffsetSpan(long First, long End)
 {
     public long Count => End - First;
 

@@ -13,7 +13,7 @@ public sealed record MirrorLink(string Name, AdminClient Here, AdminClient Sourc
     private const int RequestsAtOnceMax = 16;
 
     /// <summary>The clock for pauses and for the age of comparisons.</summary>
-    internal TimeProvider Time { get; init; } = TimeProvider.System;
+    public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>Looks at both sides.</summary>
     /// <exception cref="KafkaException">One does not answer, or another cluster is in the source's place.</exception>

@@ -43,10 +43,10 @@ public sealed class MirrorPlan
     public List<string> Warnings { get; } = [];
 
     /// <summary>The topics of tools that are not copied because no pattern was given.</summary>
-    internal List<string> LeftOut { get; } = [];
+    public List<string> LeftOut { get; } = [];
 
     /// <summary>What the operator may well have intended, but should know.</summary>
-    internal List<string> Notices { get; } = [];
+    public List<string> Notices { get; } = [];
 
     /// <summary>Asks both clusters.</summary>
     /// <param name="link">The clusters.</param>

@@ -20,7 +20,7 @@ public sealed record MirrorSettings
 
     /// <summary>Whether the operator has given that pattern. A given ".*" also chooses the topics of tools.</summary>
     [JsonInclude]
-    internal bool IsPatternGiven { get; init; }
+    public bool IsPatternGiven { get; init; }
 
     /// <summary>One that it must not match.</summary>
     public string Exclude { get; init; } = "";
@@ -34,7 +34,7 @@ public sealed record MirrorSettings
 
     /// <summary>Whether the configs of topics follow.</summary>
     [JsonInclude]
-    internal bool TopicConfigs { get; init; } = true;
+    public bool TopicConfigs { get; init; } = true;
 
     /// <summary>Whether the offsets and configs of groups follow.</summary>
     public bool Groups { get; init; } = true;

@@ -29,14 +29,14 @@ public record MirrorStatus(
     /// <summary>How long ago the last complete comparison of its topics, configs, groups, ACLs and schemas began. All
     /// that differed then is repaired, or among the problems. Null for a topic, and while there is none.</summary>
     [JsonInclude]
-    internal long? ComparedMs { get; init; }
+    public long? ComparedMs { get; init; }
 
     /// <summary>What the sync leaves as it is, but the operator should know before a switch.</summary>
     [JsonInclude]
-    internal IReadOnlyList<string> Notices { get; init; } = [];
+    public IReadOnlyList<string> Notices { get; init; } = [];
 
     /// <summary>Whether it is known to be in sync but for its lag, or has done its work.</summary>
-    internal bool IsHealthy =>
+    public bool IsHealthy =>
         this is { State: MirrorState.Mirroring or MirrorState.Switched, Problems: [], LagMs: not > LagMsMax };
 
     /// <summary>Whether a mirror has done its work: nothing follows any more, not even a new topic.</summary>
@@ -80,14 +80,14 @@ public record MirrorStatus(
     }
 
     /// <summary>What the sync could not repair or read.</summary>
-    internal static IEnumerable<string> DifferencesOf(MirrorDescription mirror) => mirror.Comparisons.Count > 0
+    public static IEnumerable<string> DifferencesOf(MirrorDescription mirror) => mirror.Comparisons.Count > 0
         ? mirror.Comparisons.SelectMany(part => part.Differences, (part, text) => $"{part.Part}: {text}")
         : MirrorNotes.Problems.Of(mirror)
             .SelectMany(part => part.Value.Split('\n'), (part, text) => $"{part.Key}: {text}");
 
     /// <summary>Why the copy may not be what the source was. That the source is gone is no news in a failover.
     /// </summary>
-    internal static IEnumerable<string> WarningsForFailover(MirrorDescription mirror, IEnumerable<MirroredTopic> topics)
+    public static IEnumerable<string> WarningsForFailover(MirrorDescription mirror, IEnumerable<MirroredTopic> topics)
     {
         string[] ofPause = mirror.IsPaused ? ["the mirror was paused, so the copy lacks all changes since then"] : [];
         var failed = topics.SelectMany(topic => topic.Partitions).Where(one => one.State == MirrorState.Failed);

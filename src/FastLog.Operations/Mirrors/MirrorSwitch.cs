@@ -26,15 +26,15 @@ public sealed record SwitchReport(
 {
     /// <summary>The groups that stood below the start of a log.</summary>
     [JsonInclude]
-    internal IReadOnlyList<MovedGroup> MovedForward { get; init; } = [];
+    public IReadOnlyList<MovedGroup> MovedForward { get; init; } = [];
 
     /// <summary>The age of the last complete comparison at the switch; null if none is known.</summary>
     [JsonInclude]
-    internal long? ComparedMs { get; init; }
+    public long? ComparedMs { get; init; }
 
     /// <summary>What the sync had not been able to repair or to read before a failover.</summary>
     [JsonInclude]
-    internal IReadOnlyList<string> Differences { get; init; } = [];
+    public IReadOnlyList<string> Differences { get; init; } = [];
 }
 
 /// <summary>How far a switch is, for whoever shows that.</summary>

@@ -44,10 +44,10 @@ public sealed class MirrorSync
     public Dictionary<string, SyncPart> Parts { get; }
 
     /// <summary>Gets the outcome of each turn.</summary>
-    internal SyncLedger Ledger { get; init; }
+    public SyncLedger Ledger { get; init; }
 
     /// <summary>Is told the name of a part whose turn begins. Its result is disposed when the turn ends.</summary>
-    internal Func<string, IDisposable>? WatchTurn { get; init; }
+    public Func<string, IDisposable>? WatchTurn { get; init; }
 
     /// <summary>Runs until it is cancelled, or the source refuses the login, whose secret may have changed.</summary>
     public async Task RunAsync(TimeProvider time, CancellationToken cancellationToken)

@@ -4,7 +4,7 @@ namespace FastLog.Operations.Mirrors;
 
 /// <summary>What the sync of one mirror has proven, and when. It lives in the memory of the broker that runs the sync,
 /// so recording cannot fail, and a sync that does not run has proven nothing. Thread-safe.</summary>
-internal sealed class SyncLedger(TimeProvider time)
+public sealed class SyncLedger(TimeProvider time)
 {
     private const int DifferencesMax = 100;
 

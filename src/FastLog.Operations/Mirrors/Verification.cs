@@ -59,7 +59,7 @@ public sealed class Verification(MirrorLink link)
     /// <summary>Compares all that is not a record, and changes nothing. The source goes on changing, so only those
     /// differences count whose item stays as it is here while the sync has had time to repair it. A sync that has
     /// proven nothing lately is a difference too.</summary>
-    internal async Task<List<Difference>> FindDifferencesAsync(
+    public async Task<List<Difference>> FindDifferencesAsync(
         IReadOnlyCollection<string> names, CancellationToken cancellationToken)
     {
         var (parts, startedAt) = (new MirrorParts(link, _ => false), link.Time.GetTimestamp());

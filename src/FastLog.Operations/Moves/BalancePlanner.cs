@@ -6,7 +6,7 @@ namespace FastLog.Operations.Moves;
 /// that no move can be left out; sizes decide which one. Leadership moves last, and costs no copy.
 /// A partition that prefers some racks gets a replica in the best one before all that, and keeps it.
 /// </summary>
-public static class BalancePlanner
+internal static class BalancePlanner
 {
     /// <summary>Sizes that differ by less are not worth a copy.</summary>
     public const long UnevenBytesMin = 256L << 20;

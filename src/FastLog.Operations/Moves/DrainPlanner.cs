@@ -1,7 +1,7 @@
 namespace FastLog.Operations.Moves;
 
 /// <summary>Plans how a broker gets rid of all that it holds.</summary>
-public static class DrainPlanner
+internal static class DrainPlanner
 {
     /// <summary>Gives each of the broker's replicas to another broker: one that keeps the partition spread over racks,
     /// and of those the one with the least. Where it was to lead, the replica leads that leads least.

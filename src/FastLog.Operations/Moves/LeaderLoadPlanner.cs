@@ -1,7 +1,7 @@
 namespace FastLog.Operations.Moves;
 
 /// <summary>Plans preferred leaders by the bytes that are written to their partitions. No replica moves.</summary>
-public static class LeaderLoadPlanner
+internal static class LeaderLoadPlanner
 {
     /// <summary>Nothing changes while every broker is within this share of the average.</summary>
     private const double UnevenShareMin = 0.25;

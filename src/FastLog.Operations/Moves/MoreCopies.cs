@@ -4,7 +4,7 @@ using FastLog.Protocol;
 namespace FastLog.Operations.Moves;
 
 /// <summary>Gives topics that exist the copies that a new topic would get.</summary>
-internal static class MoreCopies
+public static class MoreCopies
 {
     public const int UsualReplicasCount = 3;
     public const int UsualInSyncMin = 2;

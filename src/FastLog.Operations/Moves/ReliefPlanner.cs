@@ -3,7 +3,7 @@ using FastLog.Client;
 namespace FastLog.Operations.Moves;
 
 /// <summary>Plans how a disk gets room.</summary>
-public static class ReliefPlanner
+internal static class ReliefPlanner
 {
     /// <summary>Gives replicas on a disk to the brokers with the most room, the largest first, until enough is free. No
     /// partition ends up on fewer racks. One leaves a rack that it prefers only if the other moves free too little.

@@ -8,7 +8,7 @@ namespace FastLog.Operations.Moves;
 /// Bounds what moves may take of the network, in the way of kafka-reassign-partitions (KIP-73): each broker has a rate,
 /// and each topic says for which of its replicas it holds. Replicas that are in sync are never held back.
 /// </summary>
-public static class ReplicationThrottle
+internal static class ReplicationThrottle
 {
     private const string LeaderReplicas = "leader.replication.throttled.replicas";
     private const string FollowerReplicas = "follower.replication.throttled.replicas";

@@ -1,7 +1,7 @@
 namespace FastLog.Operations.Moves;
 
 /// <summary>Plans how one topic is spread over some brokers.</summary>
-public static class TopicPlanner
+internal static class TopicPlanner
 {
     /// <summary>Keeps the replicas that are on these brokers already, as far as they are wanted, and adds the others
     /// where racks and counts call for them. Then it evens out replicas and leaders as a balance does.</summary>

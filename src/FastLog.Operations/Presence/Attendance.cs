@@ -8,7 +8,7 @@ namespace FastLog.Operations.Presence;
 /// node as down, so without one the metadata shows all as it last was.
 /// </summary>
 /// <param name="Answers">Those of the brokers that have answered; at least one.</param>
-internal sealed record Attendance(IReadOnlyList<BrokerAnswer> Answers)
+public sealed record Attendance(IReadOnlyList<BrokerAnswer> Answers)
 {
     /// <summary>Why nobody has answered at an address, where that is known.</summary>
     public IReadOnlyDictionary<BrokerEndpoint, KafkaException> Failures { get; init; } =

@@ -6,7 +6,7 @@ namespace FastLog.Operations.Presence;
 /// <param name="Endpoint">Where it was asked.</param>
 /// <param name="Brokers">The registered brokers, by its own metadata.</param>
 /// <param name="Contact">Whom it hears; null from Kafka, and from FastLog up to 0.7.0.</param>
-internal sealed record BrokerAnswer(
+public sealed record BrokerAnswer(
     BrokerEndpoint Endpoint, IReadOnlyList<BrokerDescription> Brokers, BrokerContact? Contact)
 {
     /// <summary>Null for a broker that does not name itself, and was not asked at the address that it advertises.

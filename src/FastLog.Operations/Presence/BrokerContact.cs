@@ -4,7 +4,7 @@ namespace FastLog.Operations.Presence;
 /// <param name="NodeId">The broker.</param>
 /// <param name="ControllerId">The active controller as it knows it; negative for none.</param>
 /// <param name="ControllerSilenceMs">For how long no active controller has answered it.</param>
-internal sealed record BrokerContact(int NodeId, int ControllerId, long ControllerSilenceMs)
+public sealed record BrokerContact(int NodeId, int ControllerId, long ControllerSilenceMs)
 {
     /// <summary>The active controller answers each node twice a second.</summary>
     public const long SilenceMsUsual = 1_000;

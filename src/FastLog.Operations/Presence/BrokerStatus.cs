@@ -1,7 +1,7 @@
 namespace FastLog.Operations.Presence;
 
 /// <summary>What a roll call has found out about a registered broker.</summary>
-internal enum BrokerStatus
+public enum BrokerStatus
 {
     /// <summary>It answers, and the metadata says that it serves.</summary>
     Running,

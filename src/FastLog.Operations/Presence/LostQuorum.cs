@@ -6,7 +6,7 @@ namespace FastLog.Operations.Presence;
 /// <param name="Cause">Which nodes do not answer, and what follows for the quorum.</param>
 /// <param name="Effect">What still works, and what does not.</param>
 /// <param name="Advice">What to do.</param>
-internal sealed record LostQuorum(string Cause, string Effect, string Advice)
+public sealed record LostQuorum(string Cause, string Effect, string Advice)
 {
     private const string Frozen = "no leader or in-sync replica can change, and neither can topics or configs";
 

@@ -8,7 +8,7 @@ namespace FastLog.Operations.Presence;
 /// clear. A node that may be only slow gets all the time there is. One that others miss too is given up soon, and so is
 /// any node once no controller is active, because that must be told in time.
 /// </summary>
-internal sealed class RollCall
+public sealed class RollCall
 {
     /// <summary>The wait for any node. Its peers miss a dead node within this time.</summary>
     public static readonly TimeSpan BriefWait = TimeSpan.FromSeconds(2);

@@ -7,7 +7,7 @@ namespace FastLog.Operations.Zones;
 /// a reassignment. The operator chooses the brokers, and the preference chooses their order.</summary>
 /// <param name="racks">The rack of each broker.</param>
 /// <param name="preferences">Those of the topics that have one.</param>
-internal sealed class PreferredReplicas(
+public sealed class PreferredReplicas(
     Dictionary<int, string?> racks, Dictionary<string, LeaderPreference> preferences)
 {
     private readonly SortedSet<string> _warnings = new(StringComparer.Ordinal);

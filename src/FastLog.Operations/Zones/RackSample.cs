@@ -8,7 +8,7 @@ namespace FastLog.Operations.Zones;
 /// <param name="Rack">Its rack.</param>
 /// <param name="Ms">For how long it has counted.</param>
 /// <param name="Bytes">The counts; a peer's rack is null where it is unknown.</param>
-internal sealed record RackSample(
+public sealed record RackSample(
     int BrokerId, string? Rack, long Ms, Dictionary<(string Path, string? PeerRack), long> Bytes)
 {
     private const int AnswerSecondsMax = 5;

@@ -7,14 +7,14 @@ namespace FastLog.Operations.Zones;
 /// <param name="Reason">The reason, to be followed by the names.</param>
 /// <param name="Names">The topics or partitions that it concerns.</param>
 /// <param name="Advice">What to do about it.</param>
-internal sealed record UnmetPreference(string Reason, IReadOnlyList<string> Names, string Advice)
+public sealed record UnmetPreference(string Reason, IReadOnlyList<string> Names, string Advice)
 {
     /// <summary>The brokers that should lead those partitions.</summary>
     public IReadOnlyCollection<int> Awaited { get; init; } = [];
 }
 
 /// <summary>Reads which racks topics prefer for their leaders, and finds the preferences that are not met.</summary>
-internal static class TopicPreferences
+public static class TopicPreferences
 {
     /// <summary>The preferences by topic. Topics without one are left out, and so are all of Kafka's.</summary>
     public static async Task<Dictionary<string, LeaderPreference>> ReadAsync(

@@ -3,7 +3,7 @@ using FastLog.Protocol;
 namespace FastLog.Operations.Zones;
 
 /// <summary>The bytes that went from one rack to another on one path. A rack is null where it is unknown.</summary>
-internal sealed record RackFlow(string Path, string? From, string? To, long Bytes, double BytesPerSecond)
+public sealed record RackFlow(string Path, string? From, string? To, long Bytes, double BytesPerSecond)
 {
     internal bool IsUnknown => From is null || To is null;
 
@@ -11,11 +11,11 @@ internal sealed record RackFlow(string Path, string? From, string? To, long Byte
 }
 
 /// <summary>All bytes of one path, and what would cross between racks in 30 days at their rate.</summary>
-internal sealed record PathTraffic(
+public sealed record PathTraffic(
     string Path, long WithinBytes, long BetweenBytes, long UnknownBytes, long BetweenBytesPerMonth);
 
 /// <summary>A change, and how many of the counted bytes it would have kept within their racks at most.</summary>
-internal sealed record ZoneRemedy(string Name, long SavedBytes, long SavedBytesPerMonth, string Advice);
+public sealed record ZoneRemedy(string Name, long SavedBytes, long SavedBytesPerMonth, string Advice);
 
 /// <summary>A cluster's traffic between racks. Its properties are the JSON keys of the command and the console.
 /// </summary>
@@ -23,7 +23,7 @@ internal sealed record ZoneRemedy(string Name, long SavedBytes, long SavedBytesP
 /// <param name="Flows">The same by pair of racks.</param>
 /// <param name="Remedies">What would save something, the best first.</param>
 /// <param name="Notes">What the figures leave out.</param>
-internal sealed record ZoneReport(
+public sealed record ZoneReport(
     IReadOnlyList<PathTraffic> Paths,
     IReadOnlyList<RackFlow> Flows,
     IReadOnlyList<ZoneRemedy> Remedies,

@@ -3,7 +3,7 @@ using static FastLog.Platform.Kernel.KernelFiles;
 namespace FastLog.Platform.Kernel;
 
 /// <summary>The limits of this process' cgroup, in version 1 or 2.</summary>
-internal sealed class CgroupLimits(KernelFiles files)
+public sealed class CgroupLimits(KernelFiles files)
 {
     private const string Top = "/sys/fs/cgroup";
     private const string Unified = "";

@@ -4,7 +4,7 @@ namespace FastLog.Platform.Kernel;
 
 /// <summary>Reads <c>/proc</c> and <c>/sys</c>. A file that is missing or forbidden counts as empty.</summary>
 /// <param name="root">The directory that stands for <c>/</c>.</param>
-internal sealed class KernelFiles(string root)
+public sealed class KernelFiles(string root)
 {
     private const int LinksMax = 40;
 

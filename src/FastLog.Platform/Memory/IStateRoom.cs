@@ -1,7 +1,7 @@
 namespace FastLog.Platform.Memory;
 
 /// <summary>The room that the sender of a request has for new state.</summary>
-internal interface IStateRoom
+public interface IStateRoom
 {
     /// <summary>Takes room, unless the client is to be refused and to come again.</summary>
     /// <param name="kind">What is to be kept.</param>

@@ -7,7 +7,7 @@ namespace FastLog.Platform.Memory;
 /// the first word with a digit, or else the last word. So <c>console-consumer-4711</c> is of the family
 /// <c>console-consumer-*</c>, and <c>job-xKq</c> of <c>job-*</c>. A single word without digits is its own family.
 /// </summary>
-internal static class NameFamily
+public static class NameFamily
 {
     private const int CharsMax = 64;
 

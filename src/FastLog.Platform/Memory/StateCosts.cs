@@ -2,7 +2,7 @@ namespace FastLog.Platform.Memory;
 
 /// <summary>The heap that each kind of state takes, with the spare room of its table. StateCostsTests measures it.
 /// </summary>
-internal static class StateCosts
+public static class StateCosts
 {
     public static int ProducerBytes => 260;
 

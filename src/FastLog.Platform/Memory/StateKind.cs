@@ -1,7 +1,7 @@
 namespace FastLog.Platform.Memory;
 
 /// <summary>What clients can pile up in a broker's heap.</summary>
-internal enum StateKind
+public enum StateKind
 {
     /// <summary>A producer id in one replica.</summary>
     Producers,

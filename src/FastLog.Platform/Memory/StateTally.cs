@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace FastLog.Platform.Memory;
 
 /// <summary>What one table holds, by <see cref="NameFamily"/>. The table keeps it, so nobody walks the table.</summary>
-internal sealed class StateTally
+public sealed class StateTally
 {
     private readonly Dictionary<string, long> _bytesByFamily = new(StringComparer.Ordinal);
 

@@ -2,7 +2,7 @@ namespace FastLog.Platform.Sharing;
 
 /// <summary>The work that one class has yet to do on a disk, and where that is heading.</summary>
 /// <param name="Kind">The class.</param>
-internal readonly record struct Backlog(BacklogKind Kind)
+public readonly record struct Backlog(BacklogKind Kind)
 {
     /// <summary>The bytes of the records that wait.</summary>
     public long SizeInBytes { get; init; }

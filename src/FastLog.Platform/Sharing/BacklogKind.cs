@@ -1,7 +1,7 @@
 namespace FastLog.Platform.Sharing;
 
 /// <summary>The classes of background work that share a disk with its commits.</summary>
-internal enum BacklogKind
+public enum BacklogKind
 {
     /// <summary>Replicas on this disk catch up. Mirrors take the same turns, and have a lag of their own.</summary>
     Replicas,

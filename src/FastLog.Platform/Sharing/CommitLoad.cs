@@ -7,7 +7,7 @@ namespace FastLog.Platform.Sharing;
 /// <param name="BytesPerWrite">The mean size of a write that is aimed for; null while the plan is made for latency.
 /// </param>
 /// <param name="DeviceBytesPerSecond">The device's limit; 0 while it is unknown.</param>
-internal readonly record struct CommitLoad(
+public readonly record struct CommitLoad(
     double BusyShare, double SaturatedShare, double JournalShare, double? BytesPerWrite, double DeviceBytesPerSecond)
 {
     /// <summary>For how long bytes have queued for the device since the directory was opened.</summary>

@@ -7,7 +7,7 @@ namespace FastLog.Platform.Sharing;
 /// Tells whether the cores were all in use. Commits are slow then too, which says nothing about their device. One
 /// caller at a time.
 /// </summary>
-internal sealed class CoreGauge
+public sealed class CoreGauge
 {
     private CoreTicks _cores;
     private (TimeSpan Used, long Timestamp) _process;

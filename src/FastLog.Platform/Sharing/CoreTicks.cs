@@ -6,7 +6,7 @@ namespace FastLog.Platform.Sharing;
 /// <param name="Total">All of that time.</param>
 /// <param name="Busy">The part in which they had work.</param>
 /// <param name="Stolen">The part of <paramref name="Busy"/> that the host gave to other virtual machines.</param>
-internal readonly record struct CoreTicks(long Total, long Busy, long Stolen)
+public readonly record struct CoreTicks(long Total, long Busy, long Stolen)
 {
     public const double FullShare = 0.85;
 

@@ -3,7 +3,7 @@ namespace FastLog.Platform.Sharing;
 /// <summary>What some work asks of a device, once or in every second. Plans and capacity estimates share it.</summary>
 /// <param name="Bytes">The bytes that the device reads and writes for it.</param>
 /// <param name="Requests">The reads and writes that these bytes take.</param>
-internal readonly record struct DiskCost(double Bytes, double Requests)
+public readonly record struct DiskCost(double Bytes, double Requests)
 {
     public static DiskCost operator +(DiskCost one, DiskCost other) =>
         new(one.Bytes + other.Bytes, one.Requests + other.Requests);

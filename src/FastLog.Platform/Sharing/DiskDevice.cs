@@ -4,7 +4,7 @@ namespace FastLog.Platform.Sharing;
 /// The device under one log directory. It counts what the device is given, makes a new <see cref="DiskPlan"/> after
 /// each window, and hands out the turns of background work. Thread-safe, and no call waits or takes another lock.
 /// </summary>
-internal sealed class DiskDevice
+public sealed class DiskDevice
 {
     /// <summary>After so long without a commit there is nothing to protect. The load is a mean over this time too.
     /// </summary>

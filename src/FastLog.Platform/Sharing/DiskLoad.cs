@@ -1,7 +1,7 @@
 namespace FastLog.Platform.Sharing;
 
 /// <summary>What a device has lately been asked to do in a second, whichever way the plan then chose.</summary>
-internal readonly record struct DiskLoad
+public readonly record struct DiskLoad
 {
     /// <summary>The bytes of all committed records.</summary>
     public double RecordBytes { get; init; }

@@ -5,7 +5,7 @@ namespace FastLog.Platform.Sharing;
 /// When the disk is full, things are given up in a fixed order: the journal's second copy, then a short wait of the
 /// commits that get cheaper by waiting, and last the producers' rate.
 /// </summary>
-internal readonly record struct DiskPlan
+public readonly record struct DiskPlan
 {
     /// <summary>A device whose bytes are used beyond this share counts as full.</summary>
     private const double FullShare = 0.9;

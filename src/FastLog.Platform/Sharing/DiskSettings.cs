@@ -5,7 +5,7 @@ namespace FastLog.Platform.Sharing;
 /// <param name="LatencyMsMax"><c>log.flush.latency.max.ms</c>.</param>
 /// <param name="DirectBytesPerSecondMin">From this rate of records on, a copy in the page cache costs too much
 /// processor time.</param>
-internal readonly record struct DiskSettings(PlannerScale Scale, int LatencyMsMax, int DirectBytesPerSecondMin)
+public readonly record struct DiskSettings(PlannerScale Scale, int LatencyMsMax, int DirectBytesPerSecondMin)
 {
     public static DiskSettings Default { get; } =
         new(PlannerScale.Real, LatencyMsMax: 100, DirectBytesPerSecondMin: 130_000_000);

@@ -2,7 +2,7 @@ namespace FastLog.Platform.Sharing;
 
 /// <summary>The right to have one piece of background work at a device. It is disposed once, when the piece is done.
 /// </summary>
-internal readonly struct DiskTurn(DiskDevice? device, BacklogKind kind, int sizeInBytes) : IDisposable
+public readonly struct DiskTurn(DiskDevice? device, BacklogKind kind, int sizeInBytes) : IDisposable
 {
     public void Dispose() => device?.EndTurn(kind, sizeInBytes);
 

@@ -1,7 +1,7 @@
 namespace FastLog.Platform.Sharing;
 
 /// <summary>Adds up what a device does in a fraction of a second.</summary>
-internal struct DiskWindow
+public struct DiskWindow
 {
     /// <summary>Commits queue for the device when slow steps fill this share of the time.</summary>
     private const double QueuedShareMin = 0.8;

@@ -2,7 +2,7 @@ namespace FastLog.Platform.Sharing;
 
 /// <summary>What a device has done in three windows in a row. <see cref="Finding"/> is a pure table over that.
 /// </summary>
-internal readonly record struct LimitEvidence
+public readonly record struct LimitEvidence
 {
     /// <summary>Two measurements of one cap differ by less than this share.</summary>
     public const double Tolerance = 0.07;

@@ -1,7 +1,7 @@
 namespace FastLog.Platform.Sharing;
 
 /// <summary>What three windows in a row say about the limit of a device. <see cref="LimitMeter"/> acts on it.</summary>
-internal enum LimitFinding
+public enum LimitFinding
 {
     /// <summary>The windows agree with the limit, or prove nothing.</summary>
     Nothing,

@@ -6,7 +6,7 @@ namespace FastLog.Platform.Sharing;
 /// <para>A throttled volume looks idle until it meets a cap, so it never shows that it has recovered while the plan
 /// spares it. A probe therefore takes requests from the plan step by step, and the journal asks for more bytes.</para>
 /// </summary>
-internal sealed class LimitMeter(PlannerScale scale)
+public sealed class LimitMeter(PlannerScale scale)
 {
     /// <summary>Commits that queue at a lower rate wait for something else than bytes.</summary>
     public const double BytesPerSecondMin = 1e6;

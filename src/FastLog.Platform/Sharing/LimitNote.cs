@@ -5,7 +5,7 @@ namespace FastLog.Platform.Sharing;
 /// <param name="At">The seconds since the directory was opened.</param>
 /// <param name="Evidence">The finding and what it rests on.</param>
 /// <param name="Limit">The limit that followed.</param>
-internal readonly record struct LimitNote(double At, LimitEvidence Evidence, DiskLimit Limit)
+public readonly record struct LimitNote(double At, LimitEvidence Evidence, DiskLimit Limit)
 {
     public override string ToString()
     {

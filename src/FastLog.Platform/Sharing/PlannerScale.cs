@@ -3,7 +3,7 @@ namespace FastLog.Platform.Sharing;
 /// <summary>The sizes and the time by which commits are planned. A simulation shrinks them for its records.</summary>
 /// <param name="BlockBytes">The least that the device writes.</param>
 /// <param name="WindowMs">For how long the device is measured before the next plan is made.</param>
-internal readonly record struct PlannerScale(int BlockBytes, int WindowMs)
+public readonly record struct PlannerScale(int BlockBytes, int WindowMs)
 {
     /// <summary>A window covers two of the periods in which a cgroup gets its allowance.</summary>
     public static PlannerScale Real { get; } = new(BlockBytes: 4096, WindowMs: 200);

@@ -1,7 +1,7 @@
 namespace FastLog.Platform.Sharing;
 
 /// <summary>Who is going to read a log's new records. A later value has more need of the page cache.</summary>
-internal enum Readers
+public enum Readers
 {
     /// <summary>The readers are at another replica, so a copy in the page cache would serve nobody.</summary>
     Elsewhere = -1,

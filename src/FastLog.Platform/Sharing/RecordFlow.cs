@@ -4,7 +4,7 @@ namespace FastLog.Platform.Sharing;
 /// <param name="Seconds">The length of those windows.</param>
 /// <param name="Bytes">The bytes of the records.</param>
 /// <param name="OnceBytes">The part that went to segments although the journal could have taken it.</param>
-internal readonly record struct RecordFlow(double Seconds, double Bytes, double OnceBytes)
+public readonly record struct RecordFlow(double Seconds, double Bytes, double OnceBytes)
 {
     private const double ChangeMin = 0.05;
 

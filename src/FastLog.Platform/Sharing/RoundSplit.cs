@@ -8,7 +8,7 @@ namespace FastLog.Platform.Sharing;
 /// <param name="plan">The plan in force.</param>
 /// <param name="scale">The sizes of the device.</param>
 /// <param name="isJournalApart">Whether the journal lies on another device.</param>
-internal struct RoundSplit(in DiskPlan plan, PlannerScale scale, bool isJournalApart = false)
+public struct RoundSplit(in DiskPlan plan, PlannerScale scale, bool isJournalApart = false)
 {
     private readonly DiskLimit _limit = plan.ForCommits;
     private readonly bool _writesOnce = plan.WritesOnce;

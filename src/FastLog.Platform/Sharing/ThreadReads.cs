@@ -7,7 +7,7 @@ namespace FastLog.Platform.Sharing;
 /// Asks Linux what a thread has made devices read. Only the kernel knows which reads missed the page cache, and how far
 /// it read ahead. On other systems reads count as free.
 /// </summary>
-internal static unsafe partial class ThreadReads
+public static unsafe partial class ThreadReads
 {
     private const int OfThisThread = 1;
     private const int FieldsCount = 18;

@@ -3,7 +3,7 @@ namespace FastLog.Platform.Sharing;
 /// <summary>
 /// The part of a <see cref="DiskPlan"/> for background work: how large its pieces are, and when they wait for commits.
 /// </summary>
-internal readonly record struct TurnPlan
+public readonly record struct TurnPlan
 {
     /// <summary>The time that the device needs for a piece, if its latency is short.</summary>
     public const double PieceSeconds = 0.002;

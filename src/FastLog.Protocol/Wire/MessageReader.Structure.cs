@@ -37,7 +37,7 @@ public ref partial struct MessageReader
     public void LimitElements(long countMax) => _elementsLeft = countMax;
 
     /// <summary>From here on all strings together may have so many bytes.</summary>
-    internal void LimitText(long bytesMax) => _textBytesLeft = bytesMax;
+    public void LimitText(long bytesMax) => _textBytesLeft = bytesMax;
 
     /// <summary>Reads the count of an array of 32-bit integers in a response, such as a partition's replicas. Those of
     /// a request count in full, because each may become a struct of its response.</summary>

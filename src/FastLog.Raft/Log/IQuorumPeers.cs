@@ -3,7 +3,7 @@ using FastLog.Raft.Quorum;
 namespace FastLog.Raft.Log;
 
 /// <summary>Carries requests and answers that a <see cref="QuorumReplica"/> has for others; never blocks.</summary>
-public interface IQuorumPeers
+internal interface IQuorumPeers
 {
     /// <summary>Sends a request; its answer or failure comes back with the same id.</summary>
     /// <param name="send">The request.</param>

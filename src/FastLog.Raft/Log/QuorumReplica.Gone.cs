@@ -1,7 +1,7 @@
 namespace FastLog.Raft.Log;
 
 /// <content>Nodes whose process has ended, or that do not answer.</content>
-public sealed partial class QuorumReplica
+internal sealed partial class QuorumReplica
 {
     /// <summary>The process of another node has ended, as its host says.</summary>
     /// <param name="nodeId">The node.</param>

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Raft.Log;
 
 /// <content>Starting from what there is.</content>
-public sealed partial class QuorumReplica
+internal sealed partial class QuorumReplica
 {
     private QuorumReplica(
         StoredLog stored,

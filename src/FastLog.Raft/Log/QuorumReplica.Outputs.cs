@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Raft.Log;
 
 /// <content>Carries out what the rules want done.</content>
-public sealed partial class QuorumReplica
+internal sealed partial class QuorumReplica
 {
     private long _refusedOffset = -1;
 

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Raft.Log;
 
 /// <content>Keeps the file of promises in step with the log.</content>
-public sealed partial class QuorumReplica
+internal sealed partial class QuorumReplica
 {
     private VoterSet? _notedVoters;
 

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Raft.Log;
 
 /// <content>Snapshots: made here, or fetched from the leader by a node that was left behind.</content>
-public sealed partial class QuorumReplica
+internal sealed partial class QuorumReplica
 {
     /// <summary>Begins a snapshot.</summary>
     /// <returns>Writes it, on whatever thread; <see cref="KeepSnapshot"/> is to follow. Null when there is one as

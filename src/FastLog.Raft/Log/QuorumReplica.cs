@@ -12,7 +12,7 @@ namespace FastLog.Raft.Log;
 /// does; one caller at a time. An exception of a disk or of the log ends its life: what it has promised may not be
 /// stored.
 /// </summary>
-public sealed partial class QuorumReplica : IDisposable
+internal sealed partial class QuorumReplica : IDisposable
 {
     private readonly int _nodeId;
     private readonly PartitionLog _log;

@@ -20,7 +20,7 @@ public sealed class UnopenedLog(IFileSystem files, Action<ReadOnlySpan<byte>> on
     public short KRaftVersion { get; private set; }
 
     /// <summary>Whether all of a snapshot is read, and not only its head.</summary>
-    internal bool ReadsAll { get; init; }
+    public bool ReadsAll { get; init; }
 
     /// <summary>Reads the head of the newest snapshot, and all records after that snapshot.</summary>
     /// <param name="directory">The log directory that has the metadata log, or may have.</param>

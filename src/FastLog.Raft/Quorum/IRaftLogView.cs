@@ -3,7 +3,7 @@ using FastLog.Records;
 namespace FastLog.Raft.Quorum;
 
 /// <summary>What the rules of the quorum ask of the log; they never change it themselves.</summary>
-public interface IRaftLogView
+internal interface IRaftLogView
 {
     /// <summary>Where the log starts; what is before it is in a snapshot.</summary>
     long StartOffset { get; }

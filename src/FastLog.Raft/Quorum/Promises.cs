@@ -20,7 +20,7 @@ public enum Standing
 /// What others count on a replica for. It is kept apart from the log and from <c>quorum-state</c>, so that a start can
 /// tell when they hold less. While the replica is not whole, only <see cref="State"/> moves on.
 /// </summary>
-public sealed record Promises
+internal sealed record Promises
 {
     /// <summary>Those of a replica that nobody counts on yet.</summary>
     public static readonly Promises None = new();

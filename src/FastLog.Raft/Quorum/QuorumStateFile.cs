@@ -6,7 +6,7 @@ namespace FastLog.Raft.Quorum;
 /// The file <c>quorum-state</c> of the metadata log's directory. Written beside, synced, then renamed over the old
 /// one: a crash leaves the one or the other, whole.
 /// </summary>
-public sealed class QuorumStateFile
+internal sealed class QuorumStateFile
 {
     /// <summary>Name of the file.</summary>
     public const string FileName = "quorum-state";

@@ -7,7 +7,7 @@ namespace FastLog.Raft.Quorum;
 /// Nothing takes back what was committed. Only a leader whose disk went back in time asks for that: it has a shorter
 /// log, an older epoch, or other records in an epoch that it uses a second time.
 /// </content>
-public sealed partial class RaftNode
+internal sealed partial class RaftNode
 {
     private readonly long _committedAtStart;
 

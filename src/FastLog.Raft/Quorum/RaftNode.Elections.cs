@@ -4,7 +4,7 @@ using FastLog.Records;
 namespace FastLog.Raft.Quorum;
 
 /// <content>Elections: standing for one, and voting.</content>
-public sealed partial class RaftNode
+internal sealed partial class RaftNode
 {
     private const int DeclinedWinsMax = 3;
 

@@ -4,7 +4,7 @@ using FastLog.Protocol;
 namespace FastLog.Raft.Quorum;
 
 /// <content>What leaders tell voters of the begin and the end of their epochs.</content>
-public sealed partial class RaftNode
+internal sealed partial class RaftNode
 {
     private void OnBeginQuorumEpoch(long callerId, RaftRequest.BeginQuorumEpoch begin)
     {

@@ -3,7 +3,7 @@ using FastLog.Protocol;
 namespace FastLog.Raft.Quorum;
 
 /// <content>What the leader answers to a fetch: records to append, a place to truncate to, or a snapshot.</content>
-public sealed partial class RaftNode
+internal sealed partial class RaftNode
 {
     // Told by leaders; this log may not reach it yet.
     private long _fetchedHighWatermark;

@@ -3,7 +3,7 @@ using FastLog.Protocol;
 namespace FastLog.Raft.Quorum;
 
 /// <content>The leader answers fetches: with what is new, or with where the logs part.</content>
-public sealed partial class RaftNode
+internal sealed partial class RaftNode
 {
     private void OnFetch(long callerId, RaftRequest.Fetch fetch)
     {

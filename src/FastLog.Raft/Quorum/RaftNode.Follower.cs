@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace FastLog.Raft.Quorum;
 
 /// <content>Followers, and whoever looks for a leader: both fetch, one request at a time.</content>
-public sealed partial class RaftNode
+internal sealed partial class RaftNode
 {
     private LeaderContact _contact;
     private long _fetchId;

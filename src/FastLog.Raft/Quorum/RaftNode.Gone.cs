@@ -1,7 +1,7 @@
 namespace FastLog.Raft.Quorum;
 
 /// <content>Leaders whose process has ended.</content>
-public sealed partial class RaftNode
+internal sealed partial class RaftNode
 {
     // Voters stand one after the other, so that the first has won before the next one splits the vote.
     private const int TurnMs = 40;

@@ -5,7 +5,7 @@ using FastLog.Records;
 namespace FastLog.Raft.Quorum;
 
 /// <content>The leader: begins its epoch, commits what a majority holds, and gives up when it has lost them.</content>
-public sealed partial class RaftNode
+internal sealed partial class RaftNode
 {
     private LeaderState? _leader;
 

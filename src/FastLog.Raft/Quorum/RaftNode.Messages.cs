@@ -4,7 +4,7 @@ using FastLog.Protocol;
 namespace FastLog.Raft.Quorum;
 
 /// <content>Who gets which request and answer, and what every one of them tells of the leader.</content>
-public sealed partial class RaftNode
+internal sealed partial class RaftNode
 {
     internal ImmutableArray<QuorumEndPoint> KnownLeaderEndPoints =>
         LeaderId == QuorumState.NoNode ? [] : LeaderId == Self.Id ? _options.EndPoints : _leaderEndPoints;

@@ -6,7 +6,7 @@ namespace FastLog.Raft.Quorum;
 /// A voter that may have less than it promised. A record that it helped to commit may now be on one other voter only,
 /// so its own log is no measure for candidates until it has caught up with a leader.
 /// </content>
-public sealed partial class RaftNode
+internal sealed partial class RaftNode
 {
     // So many fetch and election timeouts are left to the voters to elect one of their own.
     private const int StandInTimeoutsCount = 4;

@@ -5,7 +5,7 @@ namespace FastLog.Raft.Quorum;
 
 /// <content>The transitions between roles. Each stores what must be remembered before anything else is put
 /// out.</content>
-public sealed partial class RaftNode
+internal sealed partial class RaftNode
 {
     private const int BackoffBaseMs = 100;
 

@@ -1,7 +1,7 @@
 namespace FastLog.Raft.Quorum;
 
 /// <content>Voters from which no answer is to be expected.</content>
-public sealed partial class RaftNode
+internal sealed partial class RaftNode
 {
     /// <summary>How much longer than the fetch timeout a leader and its followers wait for each other. It does not
     /// hold for a leader that resigns, or is known to be gone or silent.</summary>

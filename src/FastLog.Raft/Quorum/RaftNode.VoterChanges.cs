@@ -6,7 +6,7 @@ namespace FastLog.Raft.Quorum;
 /// Changes of the voters (KIP-853): one at a time, each committed by the new voters before the next, so that the
 /// majorities of any two sets in use have a voter in common.
 /// </content>
-public sealed partial class RaftNode
+internal sealed partial class RaftNode
 {
     private void OnVoterChange(long callerId, RaftRequest request)
     {

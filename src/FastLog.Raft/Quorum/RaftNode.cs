@@ -25,7 +25,7 @@ namespace FastLog.Raft.Quorum;
 /// Observers are unattached or followers, and keep asking for the leader while it is silent. A controller among them
 /// stands only to hand on a log that the voters may need.
 /// </summary>
-public sealed partial class RaftNode
+internal sealed partial class RaftNode
 {
     private const long Never = long.MaxValue;
 

@@ -6,7 +6,7 @@ namespace FastLog.Raft.Quorum;
 /// What the rules of the quorum want done. All of them are carried out in the order given, each to its end, before the
 /// next input: so what Raft needs on disk is there before anybody is told of it.
 /// </summary>
-public abstract record RaftOutput
+internal abstract record RaftOutput
 {
     private RaftOutput()
     {
@@ -79,7 +79,7 @@ public abstract record RaftOutput
 
 /// <summary>A control batch of the leader: who leads, and who votes where that is kept in the log (KIP-853).</summary>
 /// <param name="Epoch">The leader's epoch.</param>
-public sealed record ControlBatch(int Epoch)
+internal sealed record ControlBatch(int Epoch)
 {
     /// <summary>The leader and who granted its epoch, in the first batch of an epoch; else null.</summary>
     public LeaderChange? Leader { get; init; }
@@ -95,4 +95,4 @@ public sealed record ControlBatch(int Epoch)
 /// <param name="LeaderId">The leader.</param>
 /// <param name="Voters">All voters.</param>
 /// <param name="GrantingVoters">Those that voted for it.</param>
-public sealed record LeaderChange(int LeaderId, ImmutableArray<int> Voters, ImmutableArray<int> GrantingVoters);
+internal sealed record LeaderChange(int LeaderId, ImmutableArray<int> Voters, ImmutableArray<int> GrantingVoters);

@@ -10,7 +10,7 @@ namespace FastLog.Replication.Context;
 /// Deletes on followers what their leaders have deleted. That takes several syncs for each partition, so no fetcher
 /// waits for it, and it stays off the line that a log's appends take. The partitions of a disk take turns.
 /// </summary>
-internal sealed partial class FollowerDeletions
+public sealed partial class FollowerDeletions
 {
     private readonly ConcurrentDictionary<DiskExecutor, DiskLine> _lines = [];
 

@@ -1,14 +1,14 @@
 namespace FastLog.Replication.Context;
 
 /// <summary>Takes changes of in-sync replicas to the controller.</summary>
-internal interface IIsrChanges
+public interface IIsrChanges
 {
     /// <summary>Asks for a change; <see cref="IIsrProposer.OnAnswer"/> hears the answer.</summary>
     void Submit(IIsrProposer partition, IsrChange change);
 }
 
 /// <summary>A partition's leader that asks for such a change. Log lines name it by its <c>ToString</c>.</summary>
-internal interface IIsrProposer
+public interface IIsrProposer
 {
     Guid TopicId { get; }
 

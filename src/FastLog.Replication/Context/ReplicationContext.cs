@@ -14,7 +14,7 @@ namespace FastLog.Replication.Context;
 /// <param name="isrChanges">Where changes of in-sync replicas go.</param>
 /// <param name="time">The clock.</param>
 /// <param name="background">Where fetching and the like go on; null for the threads of the pool.</param>
-internal sealed class ReplicationContext(
+public sealed class ReplicationContext(
     int nodeId,
     Func<long> brokerEpoch,
     Func<ReplicationConfig> options,

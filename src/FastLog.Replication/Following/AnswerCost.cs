@@ -1,7 +1,7 @@
 namespace FastLog.Replication;
 
 /// <summary>What a partition's answer is expected to need. A wrong guess costs time only.</summary>
-internal enum AnswerCost
+public enum AnswerCost
 {
     /// <summary>It has no records, or its log gathers them.</summary>
     Memory,

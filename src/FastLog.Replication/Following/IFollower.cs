@@ -7,7 +7,7 @@ namespace FastLog.Replication;
 /// <summary>What a <see cref="ReplicaFetcher"/> fetches for: a follower of another broker, or a leader that mirrors
 /// another cluster. Only <see cref="OnAnswer"/> and <see cref="OnLeaderOffsets"/> may wait for the disk; their caller
 /// holds <see cref="PartitionLog.Writes"/>.</summary>
-internal interface IFollower
+public interface IFollower
 {
     Replica Replica { get; }
 

@@ -4,7 +4,7 @@ using FastLog.Protocol.Messages;
 namespace FastLog.Replication;
 
 /// <summary>How a follower reaches the brokers that lead.</summary>
-internal interface ILeaderConnector
+public interface ILeaderConnector
 {
     /// <summary>Connects to a broker.</summary>
     /// <exception cref="IOException">It cannot be reached.</exception>
@@ -12,7 +12,7 @@ internal interface ILeaderConnector
 }
 
 /// <summary>A connection to a leader. Only one that streams takes several requests at a time.</summary>
-internal interface ILeaderConnection : IAsyncDisposable
+public interface ILeaderConnection : IAsyncDisposable
 {
     /// <summary>Version of Fetch that both speak.</summary>
     short FetchVersion { get; }

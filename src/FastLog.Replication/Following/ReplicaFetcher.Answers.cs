@@ -5,7 +5,7 @@ using FastLog.Protocol.Messages;
 namespace FastLog.Replication;
 
 /// <content>Answers go into the logs in order, and stay in the window until they are synced.</content>
-internal sealed partial class ReplicaFetcher
+public sealed partial class ReplicaFetcher
 {
     private readonly List<(Task Sync, long Bytes, TimeSpan Since)> _unsynced = [];
     private Task _lastSync = Task.CompletedTask;

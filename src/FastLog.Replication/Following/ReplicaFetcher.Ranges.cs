@@ -6,7 +6,7 @@ using FastLog.Storage;
 namespace FastLog.Replication;
 
 /// <content>A follower whose offset is out of range asks where the leader's log starts and ends.</content>
-internal sealed partial class ReplicaFetcher
+public sealed partial class ReplicaFetcher
 {
     private async Task AskRangesAsync(ILeaderConnection connection, List<IFollower> followers)
     {

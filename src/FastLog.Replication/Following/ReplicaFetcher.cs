@@ -15,7 +15,7 @@ namespace FastLog.Replication;
 /// <para>Each request tells the leader what is on the disk. <see cref="FetchWindow"/> says when the next fetch is due.
 /// A leader that streams gets a report of what has changed in between.</para>
 /// </summary>
-internal sealed partial class ReplicaFetcher : IAsyncDisposable
+public sealed partial class ReplicaFetcher : IAsyncDisposable
 {
     // Who catches up does not wait for records, but lets newcomers in.
     private const int CatchUpWaitMs = 10;

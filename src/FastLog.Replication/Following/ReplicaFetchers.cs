@@ -9,7 +9,7 @@ namespace FastLog.Replication;
 /// <param name="context">What the replicas share.</param>
 /// <param name="connector">Reaches other brokers.</param>
 /// <param name="logger">Where trouble is told.</param>
-internal sealed class ReplicaFetchers(ReplicationContext context, ILeaderConnector connector, ILogger logger)
+public sealed class ReplicaFetchers(ReplicationContext context, ILeaderConnector connector, ILogger logger)
     : IReplicaFetchers
 {
     private readonly Lock _lock = new();

@@ -5,7 +5,7 @@ using FastLog.Storage;
 namespace FastLog.Replication.Partitions;
 
 /// <summary>Why a replica needs its log opened.</summary>
-internal enum OpeningCause
+public enum OpeningCause
 {
     /// <summary>The broker starts, or an earlier attempt has failed.</summary>
     Assigned,
@@ -28,7 +28,7 @@ internal enum OpeningCause
 /// <param name="image">What the metadata said when this was planned.</param>
 /// <param name="cause">Why it was planned.</param>
 /// <param name="onEnded">Takes the outcome, on the disk's thread.</param>
-internal sealed class LogOpening(NewLog wanted, PartitionImage image, OpeningCause cause, Action<LogOpening> onEnded)
+public sealed class LogOpening(NewLog wanted, PartitionImage image, OpeningCause cause, Action<LogOpening> onEnded)
 {
     public NewLog Wanted => wanted;
 

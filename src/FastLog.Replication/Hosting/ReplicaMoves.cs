@@ -19,7 +19,7 @@ namespace FastLog.Replication.Partitions;
 /// <param name="options">The quota as it is now.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logger">Where the moves are told.</param>
-internal sealed class ReplicaMoves(
+public sealed class ReplicaMoves(
     ReplicaRegistry replicas, ReplicaStore store, Func<ReplicationConfig> options, TimeProvider time, ILogger logger)
     : IAsyncDisposable
 {

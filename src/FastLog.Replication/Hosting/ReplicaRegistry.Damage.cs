@@ -19,16 +19,16 @@ public sealed partial class ReplicaRegistry
     private long _damagedCount;
 
     /// <summary>A replica was lost, or has a log again: <see cref="DirectoryOf"/> says otherwise than before.</summary>
-    internal event Action? LostOrRepaired;
+    public event Action? LostOrRepaired;
 
     /// <summary>How often a replica was found damaged or gone.</summary>
-    internal long DamagedCount => Volatile.Read(ref _damagedCount);
+    public long DamagedCount => Volatile.Read(ref _damagedCount);
 
     // Where the controller cannot be told, a replica that was given up would stay the leader.
     private bool CanTellLoss => FeatureLevels.HasDirectories(_image!);
 
     /// <summary>The condition of a replica, lost or served; null when this broker has neither.</summary>
-    internal ReplicaCondition? ConditionOf(TopicPartition partition) =>
+    public ReplicaCondition? ConditionOf(TopicPartition partition) =>
         _lost.TryGetValue(partition, out var remains) ? remains : FindReplica(partition)?.Condition;
 
     /// <summary>Tells the controller what is left of lost replicas, so that an unclean election takes the fullest.
@@ -58,7 +58,7 @@ public sealed partial class ReplicaRegistry
         replica.Condition.ContradictedOffset is not null && StandInFor(replica.Image) == StandIn.Holder;
 
     /// <summary>Gives up the replicas whose logs are in doubt. To be called every second.</summary>
-    internal void GiveUpDamaged()
+    public void GiveUpDamaged()
     {
         foreach (var replica in Replicas)
         {

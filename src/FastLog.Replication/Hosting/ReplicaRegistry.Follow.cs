@@ -11,7 +11,7 @@ namespace FastLog.Replication.Partitions;
 public sealed partial class ReplicaRegistry
 {
     /// <summary>Does what a change of the metadata asks for, in memory. The disks follow.</summary>
-    internal void Apply(MetadataDelta delta)
+    public void Apply(MetadataDelta delta)
     {
         lock (_opening)
         {
@@ -38,7 +38,7 @@ public sealed partial class ReplicaRegistry
     }
 
     /// <summary>Tries again to make the logs that a full disk had no space for.</summary>
-    internal void RetryIncomplete()
+    public void RetryIncomplete()
     {
         foreach (var id in _incomplete.Keys)
         {
@@ -71,7 +71,7 @@ public sealed partial class ReplicaRegistry
     }
 
     /// <summary>Ends all partitions: those who wait are told to look for another leader.</summary>
-    internal void Close()
+    public void Close()
     {
         lock (_changes)
         {

@@ -15,7 +15,7 @@ public sealed partial class ReplicaRegistry
     /// what belongs to no topic. A crash between a record and what it asks of the disk is made good here.
     /// </summary>
     /// <param name="current">The newest image, which may change meanwhile.</param>
-    internal async Task OpenAsync(Func<MetadataImage> current)
+    public async Task OpenAsync(Func<MetadataImage> current)
     {
         MetadataImage image;
         lock (_opening)

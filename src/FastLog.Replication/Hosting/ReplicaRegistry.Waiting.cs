@@ -8,13 +8,13 @@ public sealed partial class ReplicaRegistry
     private static readonly TimeSpan HangLookPeriod = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Whether new replicas of a topic still wait for their logs.</summary>
-    internal bool IsMaking(string topic) => _byName.TryGetValue(topic, out var replicas) && replicas.IsBeingMade;
+    public bool IsMaking(string topic) => _byName.TryGetValue(topic, out var replicas) && replicas.IsBeingMade;
 
     /// <summary>Completes when the disks have done what the metadata has asked so far, except slow disks.</summary>
-    internal Task WhenSettledAsync() => WhenSettledAsync(_store.IsSlow);
+    public Task WhenSettledAsync() => WhenSettledAsync(_store.IsSlow);
 
     /// <summary>Lets the disks finish, and gives them nothing more. The next start makes up for the rest.</summary>
-    internal Task StopAsync()
+    public Task StopAsync()
     {
         lock (_changes)
         {

@@ -36,7 +36,7 @@ public sealed partial class ReplicaRegistry
     private bool _isOpen;
     private bool _isStopped;
 
-    internal ReplicaRegistry(
+    public ReplicaRegistry(
         int nodeId,
         ReplicaStore store,
         Func<MetadataImage, IReadOnlyDictionary<string, string>, TopicSettings> settingsOf,
@@ -63,7 +63,7 @@ public sealed partial class ReplicaRegistry
     public IEnumerable<Replica> Replicas => _list.All;
 
     /// <summary>What followers report to their leaders of this broker's memory. The broker sets it.</summary>
-    internal Func<long> FindFreeStateBytes { get; set; } = static () => -1;
+    public Func<long> FindFreeStateBytes { get; set; } = static () => -1;
 
     /// <summary>
     /// The partition, or null if this broker does not lead it, its topic is unknown, or its log could not be opened
@@ -131,7 +131,7 @@ public sealed partial class ReplicaRegistry
             ?.HasReplica(_nodeId) == true;
 
     /// <summary>Whether only a replica's old checkpoint tells of the committed end that a crash has taken.</summary>
-    internal bool HasUnrecordedLoss(TopicPartition partition) =>
+    public bool HasUnrecordedLoss(TopicPartition partition) =>
         FindReplica(partition)?.HasUnrecordedLoss(_nodeId) == true;
 
     /// <summary>Whether the newest metadata has a replica in a directory, or has no place for directories.</summary>
@@ -142,7 +142,7 @@ public sealed partial class ReplicaRegistry
 
     /// <summary>How far a log is committed and its transactions are decided: compaction goes no further. Null for a log that
     /// is not served here.</summary>
-    internal long? LastStableOffsetOf(PartitionLog log) =>
+    public long? LastStableOffsetOf(PartitionLog log) =>
         FindReadable(log.Partition.Topic, log.Partition.Partition) is { IsInDoubt: false } partition
         && ReferenceEquals(partition.Log, log)
             ? partition.LastStableOffset
@@ -162,17 +162,17 @@ public sealed partial class ReplicaRegistry
     internal IRemoteTier? Tiering { get; set; }
 
     /// <summary>Hears that <see cref="Apply"/> gets on, which takes a while with many partitions.</summary>
-    internal Action? OnStep { get; set; }
+    public Action? OnStep { get; set; }
 
     /// <summary>Completes when a change has failed after its image was applied. The process is to end then.</summary>
-    internal Task<Exception> Failed => _failed.Task;
+    public Task<Exception> Failed => _failed.Task;
 
     /// <summary>Where the replicas lie.</summary>
     internal IReadOnlyList<LogDirectory> Directories => _store.Directories;
 
     /// <summary>Id of the directory that a replica lies in; <see cref="DirectoryIds.Lost"/> for one that is damaged or
     /// gone. Null when there is none, and while a repair runs that a second report of the loss would undo.</summary>
-    internal Guid? DirectoryOf(TopicPartition partition) =>
+    public Guid? DirectoryOf(TopicPartition partition) =>
         FindOpening(partition) is { IsRepair: true } repair && repair.Image.DirectoryOf(_nodeId) != DirectoryIds.Lost
             ? null
         : _lost.ContainsKey(partition) || IsEligibleThoughRepaired(partition) ? DirectoryIds.Lost

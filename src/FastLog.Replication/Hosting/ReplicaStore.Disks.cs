@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Replication.Partitions;
 
 /// <content>The disks follow, each at its own pace.</content>
-internal sealed partial class ReplicaStore
+public sealed partial class ReplicaStore
 {
     private readonly Dictionary<LogDirectory, DirectoryChanges> _changes = [];
     private bool _isRunning;

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Replication.Partitions;
 
 /// <summary>What becomes of a partition's directory found at start.</summary>
-internal enum StoredReplicaFate
+public enum StoredReplicaFate
 {
     /// <summary>Its topic is there: it will be opened.</summary>
     Keep,
@@ -19,7 +19,7 @@ internal enum StoredReplicaFate
 }
 
 /// <content>The start, which borrows the disks.</content>
-internal sealed partial class ReplicaStore
+public sealed partial class ReplicaStore
 {
     // They need no preparing, which would sync the whole file system. Empty after the start.
     private HashSet<TopicPartition> _foundAtStart = [];

@@ -14,7 +14,7 @@ namespace FastLog.Replication.Partitions;
 /// <param name="threadsPerDirectory">How many threads open the logs of one directory.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logger">Where progress and removals are told.</param>
-internal sealed partial class ReplicaStore(
+public sealed partial class ReplicaStore(
     IReadOnlyList<LogDirectory> directories,
     bool areAllOpen,
     int threadsPerDirectory,

@@ -14,7 +14,7 @@ namespace FastLog.Replication.Partitions;
 /// led here are in sync or are taken out. <see cref="ReplicaRegistry"/> tells it what the metadata asks for, one change
 /// at a time.
 /// </summary>
-internal sealed class Replicator : IAsyncDisposable
+public sealed class Replicator : IAsyncDisposable
 {
     private static readonly TimeSpan HandoverLookPeriod = TimeSpan.FromMilliseconds(10);
 

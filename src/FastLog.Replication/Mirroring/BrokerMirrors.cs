@@ -46,7 +46,7 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
     private bool _mayStart = true;
     private bool _areStartsDue;
 
-    internal BrokerMirrors(
+    public BrokerMirrors(
         ReplicationContext context,
         ReplicaRegistry replicas,
         MetadataPublisher metadata,
@@ -129,7 +129,7 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
     /// <summary>Asks the sources whether copies may have so many partitions: nothing could fill any further ones.
     /// </summary>
     /// <returns>Why not, for each topic that may not.</returns>
-    internal async Task<Dictionary<string, string>> CheckPartitionsAsync(IEnumerable<(string Topic, int Count)> wanted)
+    public async Task<Dictionary<string, string>> CheckPartitionsAsync(IEnumerable<(string Topic, int Count)> wanted)
     {
         var image = _metadata.Current;
         Dictionary<string, string> refusals = [];
@@ -155,7 +155,7 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
     }
 
     /// <summary>The broker has read the metadata and opened its logs.</summary>
-    internal void Start()
+    public void Start()
     {
         _metadata.Published += delta =>
         {

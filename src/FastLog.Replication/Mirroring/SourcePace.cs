@@ -83,7 +83,7 @@ internal sealed class SourcePace
 }
 
 /// <summary>What an answer brought for the partitions that are behind their source.</summary>
-internal enum Backlog
+public enum Backlog
 {
     /// <summary>No partition is behind.</summary>
     None,

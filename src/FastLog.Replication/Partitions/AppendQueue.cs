@@ -9,7 +9,7 @@ namespace FastLog.Replication.Partitions;
 /// can. Otherwise it waits here, with all behind it, for a thread of the disk. The leader's checks count at the moment
 /// of the append. Writers bound what they queue. Thread-safe.
 /// </summary>
-internal sealed class AppendQueue(Partition partition) : IDiskWork
+public sealed class AppendQueue(Partition partition) : IDiskWork
 {
     private const long NotWriting = long.MinValue;
 

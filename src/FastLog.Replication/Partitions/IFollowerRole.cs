@@ -7,7 +7,7 @@ namespace FastLog.Replication.Partitions;
 /// A replica's role for one leader epoch in which another broker leads, or none. It shows nothing of how the records
 /// are fetched.
 /// </summary>
-internal interface IFollowerRole
+public interface IFollowerRole
 {
     /// <summary>The partition as consumers may read it here.</summary>
     Partition Partition { get; }

@@ -5,7 +5,7 @@ using FastLog.Storage;
 namespace FastLog.Replication.Partitions;
 
 /// <summary>One batch on its way into a leader's log: see <see cref="AppendQueue"/>. No method may wait.</summary>
-internal abstract class LeaderAppend
+public abstract class LeaderAppend
 {
     protected LeaderAppend() => Node = new(this);
 
@@ -50,4 +50,4 @@ internal abstract class LeaderAppend
 /// <summary>What became of a leader's append.</summary>
 /// <param name="Error">None, or why the batch is not in the log, or not for certain.</param>
 /// <param name="Appended">Where the records are, or what is wrong with them.</param>
-internal readonly record struct AppendOutcome(ErrorCode Error, AppendResult Appended = default);
+public readonly record struct AppendOutcome(ErrorCode Error, AppendResult Appended = default);

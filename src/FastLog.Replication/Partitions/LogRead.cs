@@ -33,7 +33,7 @@ public readonly struct LogRead
         (_memoryLease, _isSentFromMemory) = (read.Chunk, isSentFromChunk);
     }
 
-    internal LogRead(ErrorCode refusal, long endOffset) => (_refusal, EndOffset) = (refusal, endOffset);
+    public LogRead(ErrorCode refusal, long endOffset) => (_refusal, EndOffset) = (refusal, endOffset);
 
     private LogRead(in LogRead read, ReadOnlyMemory<byte> memory, IDisposable lease)
         : this(read._found with { Lease = null }, read.EndOffset, read._aborted) =>
@@ -42,7 +42,7 @@ public readonly struct LogRead
     internal bool IsDamaged => _found.Status == ReadStatus.Corrupt;
 
     /// <summary>The disk of the leased file; null when the batches are in memory.</summary>
-    internal DiskExecutor? Disk => _found.Lease?.Disk;
+    public DiskExecutor? Disk => _found.Lease?.Disk;
 
     /// <summary>None, or why the log cannot be read there.</summary>
     public ErrorCode Error => _found.Status switch

@@ -11,7 +11,7 @@ public sealed partial class Partition
 
     /// <summary>Has a waiter called when the partition fails: at once if it has.</summary>
     /// <returns>Always true, since no count of downloads reaches the awaited one.</returns>
-    internal bool TryWaitForFailure(IOffsetWaiter w) => TryWaitForDownload(w, long.MaxValue);
+    public bool TryWaitForFailure(IOffsetWaiter w) => TryWaitForDownload(w, long.MaxValue);
 
     /// <summary>How many wait for a disk or a download; for tests.</summary>
     internal int ReadWaitersCount => Downloads.Waiters.Count;

@@ -166,18 +166,18 @@ public sealed partial class Partition
     public IReadOnlyList<ActiveProducer> ActiveProducers() => Log.ActiveProducers();
 
     /// <summary>Whether consumers may be sent to the followers (KIP-392).</summary>
-    internal bool HasReadableFollowers => Followers is { AreReadable: true };
+    public bool HasReadableFollowers => Followers is { AreReadable: true };
 
     /// <summary>Whether the metadata has a replica in the ISR.</summary>
-    internal bool IsInSync(int replicaId) => Replica.Image.Isr.Contains(replicaId);
+    public bool IsInSync(int replicaId) => Replica.Image.Isr.Contains(replicaId);
 
     /// <summary>What a <see cref="Read"/> needs from the partition's disk, which must be the caller's; null for
     /// nothing that has to take turns.</summary>
-    internal PageLoad? FindLoad(long offset, int bytesMax, ReadIsolation isolation, BacklogKind kind) =>
+    public PageLoad? FindLoad(long offset, int bytesMax, ReadIsolation isolation, BacklogKind kind) =>
         offset < EndOffsetFor(isolation) ? Log.FindLoad(offset, bytesMax, kind) : null;
 
     /// <summary>A <see cref="Read"/> for any thread; false when it has to be made on the partition's disk.</summary>
-    internal bool TryReadFromMemory(
+    public bool TryReadFromMemory(
         long offset, int bytesMax, ReadIsolation isolation, bool atLeastOneBatch, out LogRead read)
     {
         read = default;

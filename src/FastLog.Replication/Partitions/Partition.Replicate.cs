@@ -10,7 +10,7 @@ public sealed partial class Partition
     private AppendQueue? _appends;
 
     /// <summary>The way into the log for all who must not wait for its disk.</summary>
-    internal AppendQueue Appends =>
+    public AppendQueue Appends =>
         _appends ?? Interlocked.CompareExchange(ref _appends, new AppendQueue(this), null) ?? _appends;
 
     /// <summary>
@@ -48,7 +48,7 @@ public sealed partial class Partition
     /// The first half of <see cref="ReplicateAsync"/>, for a coordinator. The task ends when the batch is in the log,
     /// is refused, or the partition fails. Whoever awaits it goes on upon the thread that ends it, and must be quick.
     /// </summary>
-    internal ValueTask<AppendOutcome> AppendAsync(ReadOnlyMemory<byte> batch, TransactionGuard? guard)
+    public ValueTask<AppendOutcome> AppendAsync(ReadOnlyMemory<byte> batch, TransactionGuard? guard)
     {
         // A busy coordinator allocates nothing here.
         if (Appends.IsEmpty
@@ -115,7 +115,7 @@ public sealed partial class Partition
         appended);
 
     /// <summary>Tells a write of its refusal, or has it wait until its records may be acknowledged.</summary>
-    internal void Settle(PendingWrite? write, in AppendOutcome outcome, AppendOrigin origin, bool isAcksAll)
+    public void Settle(PendingWrite? write, in AppendOutcome outcome, AppendOrigin origin, bool isAcksAll)
     {
         write?.IsOfClient = origin == AppendOrigin.Client;
         if (outcome.Error != ErrorCode.None)

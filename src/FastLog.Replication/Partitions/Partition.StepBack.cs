@@ -45,17 +45,17 @@ public sealed partial class Partition
 
     /// <summary>Whether the partition seems to go on without this replica, so that nobody should wait here for new
     /// records. Those that it has are still served.</summary>
-    internal bool IsLeftBehind => _isLeftBehind || _turnedAway == TurnedAway.Everybody;
+    public bool IsLeftBehind => _isLeftBehind || _turnedAway == TurnedAway.Everybody;
 
     /// <summary>Whether this leader's followers may never get what only it has.</summary>
-    internal bool HasLostFollowers => Followers?.HasLostFollowers ?? false;
+    public bool HasLostFollowers => Followers?.HasLostFollowers ?? false;
 
     /// <summary>Whether a majority could have replaced this leader. Its end offset and the offsets of its groups would
     /// then be those of the past.</summary>
-    internal bool MayBeReplaced(Rivals rivals) => Followers?.MayBeReplaced(rivals) ?? false;
+    public bool MayBeReplaced(Rivals rivals) => Followers?.MayBeReplaced(rivals) ?? false;
 
     /// <summary>The same for errors that clients cannot recover from: fetches that may be old prove nothing.</summary>
-    internal bool MayLackRecords(Rivals rivals) =>
+    public bool MayLackRecords(Rivals rivals) =>
         ReplicasCount > 1 && (rivals == Rivals.Unknown || MayBeReplaced(rivals));
 
     /// <summary>Notes whether the partition may go on without this replica now. One caller at a time.</summary>

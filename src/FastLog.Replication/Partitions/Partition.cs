@@ -125,13 +125,13 @@ public sealed partial class Partition : ILogListener
     /// <summary>None while the partition can be written to and read; else the error that answers everything.</summary>
     public ErrorCode Failure => (ErrorCode)(short)Volatile.Read(ref _failure);
 
-    internal PartitionLog Log => Replica.Log;
+    public PartitionLog Log => Replica.Log;
 
     /// <summary>The threads that may wait for the partition's disk.</summary>
-    internal DiskExecutor Disk => Log.Disk;
+    public DiskExecutor Disk => Log.Disk;
 
     /// <summary>Whether records count as durable only after a commit.</summary>
-    internal bool SyncsBeforeAck => Log.Config.SyncsBeforeAck;
+    public bool SyncsBeforeAck => Log.Config.SyncsBeforeAck;
 
     /// <summary>The loss in the metadata that an operator has told this leader to accept.</summary>
     internal LostOffsets? AcceptedLoss { get; set; }
@@ -259,13 +259,13 @@ public sealed partial class Partition : ILogListener
 
     /// <summary>Waits until all below an offset is on the leader's disk, whatever its followers and its lease do;
     /// false if it is already. The waiter cannot be removed.</summary>
-    internal bool TryWaitForOwnDisk(IOffsetWaiter w, long endOffset) => _ownDiskWaiters.TryAdd(w, endOffset);
+    public bool TryWaitForOwnDisk(IOffsetWaiter w, long endOffset) => _ownDiskWaiters.TryAdd(w, endOffset);
 
     /// <summary>The leader's log has a new durable end.</summary>
     internal void AdvanceOwnDiskWaiters(long durableEnd) => _ownDiskWaiters.Advance(durableEnd);
 
     /// <summary>Waits until the high watermark has reached an offset; false if it has already.</summary>
-    internal bool TryWaitForHighWatermark(IOffsetWaiter w, long offset) => _highWatermarkWaiters.TryAdd(w, offset);
+    public bool TryWaitForHighWatermark(IOffsetWaiter w, long offset) => _highWatermarkWaiters.TryAdd(w, offset);
 
     /// <summary>More of the log is on this broker's disk: those who wait for no more than that are called.</summary>
     internal void AdvanceDurableWaiters(long durableEnd) => _durableWaiters.Advance(durableEnd);

@@ -9,7 +9,7 @@ public sealed partial class Replica : IOtherReplicas
     private volatile ReplicaState _state;
 
     /// <summary>What elections, repair and health go by. Needs no disk.</summary>
-    internal ReplicaCondition Condition
+    public ReplicaCondition Condition
     {
         get
         {

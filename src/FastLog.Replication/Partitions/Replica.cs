@@ -78,10 +78,10 @@ public sealed partial class Replica
     public Partition? Serving => Leading ?? Following?.Partition;
 
     /// <summary>The records. Requests reach them only through a <see cref="Partition"/>.</summary>
-    internal PartitionLog Log { get; }
+    public PartitionLog Log { get; }
 
     /// <summary>The high watermark that was noted before the start, if the log ends before it; else -1.</summary>
-    internal long LostEndOffset => _promisedEnd > Log.LogEndOffset ? _promisedEnd : -1;
+    public long LostEndOffset => _promisedEnd > Log.LogEndOffset ? _promisedEnd : -1;
 
     /// <summary>What this replica has set aside while <see cref="PartitionImage.MayHaveLost"/> holds.</summary>
     internal LostOffsets? UnrecordedCut
@@ -98,7 +98,7 @@ public sealed partial class Replica
     }
 
     /// <summary>What fetches for the replica while another node leads.</summary>
-    internal IFollowerRole? Following => Volatile.Read(ref _following);
+    public IFollowerRole? Following => Volatile.Read(ref _following);
 
     /// <summary>The same in every run, so that a simulation meets replicas in one order.</summary>
     public override int GetHashCode() => TopicId.GetHashCode() + Index;

@@ -13,13 +13,13 @@ namespace FastLog.Replication.Repair;
 public static class CopyService
 {
     /// <summary>The most bytes of one answer, but for a larger first batch.</summary>
-    internal const int BytesMax = 4 * 1024 * 1024;
+    public const int BytesMax = 4 * 1024 * 1024;
 
     // Replicas may have their segments end at other offsets, so one step of the asker may be several here.
     private const int DigestStepsMax = 16;
 
     /// <summary>Answers on the threads of the partition's disk. A hung disk does not keep the asker waiting.</summary>
-    internal static async Task<FetchResponse> AnswerAsync(
+    public static async Task<FetchResponse> AnswerAsync(
         ReplicaRegistry replicas, FetchRequest request, ErrorCode refusal)
     {
         if (refusal != ErrorCode.None || Find(replicas, request) is not { } partition)

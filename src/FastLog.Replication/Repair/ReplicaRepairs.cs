@@ -90,7 +90,7 @@ public sealed class ReplicaRepairs : IAsyncDisposable
     }
 
     /// <summary>Begins, once the replicas are open.</summary>
-    internal void Start()
+    public void Start()
     {
         foreach (var directory in _replicas.Directories)
         {

@@ -78,7 +78,7 @@ public sealed class Scrubber : IAsyncDisposable
         : null;
 
     /// <summary>The broker's tiered storage, whose objects a pass checks too; null when it has none.</summary>
-    internal TieredStorage? Tiering { get; set; }
+    public TieredStorage? Tiering { get; set; }
 
     private long WallMs => _context.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -127,7 +127,7 @@ public sealed class Scrubber : IAsyncDisposable
     }
 
     /// <summary>Goes on where the last run of the broker has stopped, once the replicas are open.</summary>
-    internal void Start()
+    public void Start()
     {
         if (Home is { } home)
         {

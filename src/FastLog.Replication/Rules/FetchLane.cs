@@ -2,7 +2,7 @@ namespace FastLog.Replication;
 
 /// <summary>Which partitions of a leader are fetched together, over a connection of their own, so that none waits for
 /// what is no concern of its.</summary>
-internal enum FetchLane
+public enum FetchLane
 {
     /// <summary>Those that are new, behind, or were refused: never to be waited for by the others.</summary>
     CatchUp,

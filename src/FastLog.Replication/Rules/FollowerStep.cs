@@ -10,7 +10,7 @@ namespace FastLog.Replication;
 /// <param name="LogStartOffset">The start of its log.</param>
 /// <param name="CleanedOffset">How far it has compacted; -1 where the leader is not to be told.</param>
 /// <param name="DurableOffset">How far its log is on its disk; -1 when all of it is.</param>
-internal readonly record struct FetchAsk(
+public readonly record struct FetchAsk(
     int LeaderEpoch, long Offset, int LastEpoch, long LogStartOffset, long CleanedOffset = -1, long DurableOffset = -1)
 {
     /// <summary>What an answer of a stream stands for. Records that came since the request may be unsynced.</summary>
@@ -39,7 +39,7 @@ internal readonly record struct FetchAnswer(ErrorCode Error, bool HasRecords, Ep
 }
 
 /// <summary>The kinds of <see cref="FollowerStep"/>.</summary>
-internal enum FollowerStepKind
+public enum FollowerStepKind
 {
     /// <summary>Fetch on, now or after a pause.</summary>
     None,
@@ -61,7 +61,7 @@ internal enum FollowerStepKind
 }
 
 /// <summary>What a follower has to do with its log before it fetches on.</summary>
-internal readonly record struct FollowerStep(FollowerStepKind Kind, long Offset = 0)
+public readonly record struct FollowerStep(FollowerStepKind Kind, long Offset = 0)
 {
     public static FollowerStep None => default;
 }

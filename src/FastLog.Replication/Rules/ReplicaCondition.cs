@@ -7,7 +7,7 @@ namespace FastLog.Replication;
 /// <param name="TrustedEnd">Where the records end that nothing contradicts; <see cref="LogEnd.None"/> without a log.
 /// </param>
 /// <param name="CommittedEnd">How far the log is known to be committed, or was; -1 when that is not known.</param>
-internal readonly record struct ReplicaCondition(LogEnd TrustedEnd, long CommittedEnd)
+public readonly record struct ReplicaCondition(LogEnd TrustedEnd, long CommittedEnd)
 {
     /// <summary>Where the log ends that the replica serves, trusted or not; null when it is lost.</summary>
     public LogEnd? ServedEnd { get; init; }

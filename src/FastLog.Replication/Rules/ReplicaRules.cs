@@ -3,7 +3,7 @@ using FastLog.Storage;
 namespace FastLog.Replication;
 
 /// <summary>Who could stand in for a replica that gives up its place.</summary>
-internal enum StandIn
+public enum StandIn
 {
     /// <summary>There is no other replica, or the controller cannot be told.</summary>
     Nobody,

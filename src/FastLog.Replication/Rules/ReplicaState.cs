@@ -1,7 +1,7 @@
 namespace FastLog.Replication;
 
 /// <summary>How far the repair of a replica that is served has come.</summary>
-internal enum ReplicaState
+public enum ReplicaState
 {
     /// <summary>No damage is known.</summary>
     Whole,

@@ -4,7 +4,7 @@ namespace FastLog.Replication;
 
 /// <summary>The brokers that a majority of the voters could have elected without this node learning it. Immutable, and
 /// the same object for as long as nothing changes.</summary>
-internal sealed class Rivals
+public sealed class Rivals
 {
     private readonly int[] _unheard;
 

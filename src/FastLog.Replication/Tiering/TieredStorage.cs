@@ -36,7 +36,7 @@ public sealed class TieredStorage : IAsyncDisposable
     private ITimer? _timer;
 
     /// <summary>Serves a registry that is not opened yet. The store is disposed with it.</summary>
-    internal TieredStorage(
+    public TieredStorage(
         ReplicationContext context,
         ReplicaRegistry replicas,
         MetadataPublisher metadata,
@@ -75,10 +75,10 @@ public sealed class TieredStorage : IAsyncDisposable
     internal StoreOwnership Ownership => _tiering.Ownership;
 
     /// <summary>How long ago an upload last waited for the configured rate; infinite if none has.</summary>
-    internal double ThrottledAgoMs => _tiering.Quota.HeldAgoMs;
+    public double ThrottledAgoMs => _tiering.Quota.HeldAgoMs;
 
     /// <inheritdoc cref="TieringContext.Uploads"/>
-    internal QueueProgress Uploads => _tiering.Uploads;
+    public QueueProgress Uploads => _tiering.Uploads;
 
     /// <summary>Offsets of the partitions led here that neither the store nor this broker's disk has.</summary>
     internal IEnumerable<DamageReport> Reports => _tiered.SelectMany(
@@ -117,7 +117,7 @@ public sealed class TieredStorage : IAsyncDisposable
     }
 
     /// <summary>What the leaders on a disk have yet to upload; 0 while none of their closed segments waits.</summary>
-    internal (long SizeInBytes, bool IsAtBound) BacklogOn(DiskExecutor disk)
+    public (long SizeInBytes, bool IsAtBound) BacklogOn(DiskExecutor disk)
     {
         var leaders = _tiered.Where(pair => pair.Key.Log.Disk == disk).Select(pair => pair.Value.Leader)
             .OfType<TieredLeader>().ToList();
@@ -142,7 +142,7 @@ public sealed class TieredStorage : IAsyncDisposable
     }
 
     /// <summary>Begins to work; the registry is open.</summary>
-    internal void Start()
+    public void Start()
     {
         var period = TimeSpan.FromMilliseconds(Math.Min(_tiering.Config.TaskIntervalMs, LookMsMax));
         _timer = _tiering.Context.Time.CreateTimer(_ => Look(), null, TimeSpan.Zero, period);

@@ -6,7 +6,7 @@ using System.Text.RegularExpressions;
 namespace FastLog.Schemas.AvroSchemas;
 
 /// <summary>Avro's logical type <c>decimal</c>, whose bytes nobody can read, as a JSON number.</summary>
-internal static partial class AvroDecimal
+public static partial class AvroDecimal
 {
     /// <summary>Printing takes quadratic time, so a longer number is shown as its bytes.</summary>
     public const int DigitsMax = 1000;

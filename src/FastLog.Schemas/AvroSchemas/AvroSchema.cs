@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace FastLog.Schemas.AvroSchemas;
 
 /// <summary>An Avro schema.</summary>
-internal sealed class AvroSchema : ParsedSchema
+public sealed class AvroSchema : ParsedSchema
 {
     private const int LibraryNestingMax = 64;
 
@@ -56,7 +56,7 @@ internal sealed class AvroSchema : ParsedSchema
 
     public override bool HasField(string name) => _type.Fields.ContainsKey(name);
 
-    internal override string? ToReadableJson(ReadOnlyMemory<byte> body) => _hasLogicalTypes
+    public override string? ToReadableJson(ReadOnlyMemory<byte> body) => _hasLogicalTypes
         ? Guarded(() => new AvroDecoder(DatumOf(body).Span) { IsForPeople = true }.Decode(_type))
         : null;
 

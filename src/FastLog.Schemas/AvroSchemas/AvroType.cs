@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace FastLog.Schemas.AvroSchemas;
 
-internal sealed record AvroField(string Name, AvroType Type, IReadOnlyList<string> Aliases, JsonElement Json)
+public sealed record AvroField(string Name, AvroType Type, IReadOnlyList<string> Aliases, JsonElement Json)
 {
     public JsonElement? Default => Json.Find("default");
 }
@@ -10,7 +10,7 @@ internal sealed record AvroField(string Name, AvroType Type, IReadOnlyList<strin
 /// <summary>An Avro type. A named type is one object, wherever it is used.</summary>
 /// <param name="kind">Avro's word for it: <c>int</c>, <c>record</c>, <c>union</c> and so on.</param>
 /// <param name="json">Its definition, which also holds its documentation and its own properties.</param>
-internal sealed class AvroType(string kind, JsonElement json)
+public sealed class AvroType(string kind, JsonElement json)
 {
     public string Kind => kind;
 

@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace FastLog.Schemas.JsonSchemas;
 
 /// <summary>A JSON Schema. Its records are JSON already.</summary>
-internal sealed class JsonSchema : ParsedSchema
+public sealed class JsonSchema : ParsedSchema
 {
     private readonly JsonElement _json;
     private readonly Subschema _root;

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 namespace FastLog.Schemas.JsonSchemas;
 
 [Flags]
-internal enum JsonTypes
+public enum JsonTypes
 {
     None = 0,
     Null = 1,
@@ -22,7 +22,7 @@ internal enum JsonTypes
 /// A JSON Schema or a part of one, in the keywords of draft 2019-09 whatever draft it was written in. What a
 /// <c>$ref</c> points to is one more entry of <c>allOf</c>. Keywords that only describe are left out.
 /// </summary>
-internal sealed class Subschema(Subschema? parent, string step)
+public sealed class Subschema(Subschema? parent, string step)
 {
     public static readonly Subschema Anything = new(null, "#");
 

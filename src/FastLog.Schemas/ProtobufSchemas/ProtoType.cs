@@ -2,7 +2,7 @@ using FieldType = Google.Protobuf.Reflection.FieldDescriptorProto.Type;
 
 namespace FastLog.Schemas.ProtobufSchemas;
 
-internal enum WireType
+public enum WireType
 {
     Varint = 0,
     Fixed64 = 1,
@@ -13,19 +13,19 @@ internal enum WireType
 }
 
 /// <summary>A message or an enum.</summary>
-internal abstract class ProtoType(string fullName)
+public abstract class ProtoType(string fullName)
 {
     public string FullName => fullName;
 }
 
-internal sealed class ProtoEnum(string fullName) : ProtoType(fullName)
+public sealed class ProtoEnum(string fullName) : ProtoType(fullName)
 {
     public Dictionary<string, int> Numbers { get; } = [];
 
     public Dictionary<int, string> Names { get; } = [];
 }
 
-internal sealed class ProtoMessage(string fullName) : ProtoType(fullName)
+public sealed class ProtoMessage(string fullName) : ProtoType(fullName)
 {
     /// <summary>Its fields and the known extensions, by number.</summary>
     public Dictionary<int, ProtoField> Fields { get; } = [];
@@ -62,7 +62,7 @@ internal sealed class ProtoMessage(string fullName) : ProtoType(fullName)
 }
 
 /// <summary>A field. The name of an extension is its full name in brackets.</summary>
-internal sealed record ProtoField(string Name, int Number, FieldType Kind, ProtoType? Type)
+public sealed record ProtoField(string Name, int Number, FieldType Kind, ProtoType? Type)
 {
     /// <summary>The label that was written, or null.</summary>
     public string? Label { get; init; }

@@ -1,7 +1,7 @@
 namespace FastLog.Schemas.ProtobufSchemas;
 
 /// <summary>A Protobuf schema: one .proto file.</summary>
-internal sealed class ProtobufSchema : ParsedSchema
+public sealed class ProtobufSchema : ParsedSchema
 {
     private readonly ProtoTypes _types;
     private readonly ProtoFile _file;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using System.Diagnostics;
 
 namespace FastLog.Schemas.Rest;
@@ -107,7 +108,8 @@ public sealed partial class SchemaRegistryClient
     }
 
     /// <summary>Makes the next search for a schema ask the registry again.</summary>
-    internal void Forget(string subject, int id, Guid guid) =>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public void Forget(string subject, int id, Guid guid) =>
         _schemas.TryRemove((id, guid, guid == Guid.Empty ? subject : null), out _);
 
     /// <summary>A reference that names no context is in the context of the schema that has it.</summary>

@@ -61,7 +61,7 @@ public sealed record SaslIdentity(KafkaPrincipal Principal, long? ExpiresAtMs = 
 }
 
 /// <summary>A login cannot go on; the message holds no secret.</summary>
-public sealed class SaslException : Exception
+internal sealed class SaslException : Exception
 {
     /// <summary>Without a reason.</summary>
     public SaslException()

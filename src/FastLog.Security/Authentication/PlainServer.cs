@@ -1,7 +1,7 @@
 namespace FastLog.Security.Authentication;
 
 /// <summary>PLAIN: one token with a name and a password (RFC 4616).</summary>
-public sealed class PlainServer(PlainUsers users) : ISaslServer
+internal sealed class PlainServer(PlainUsers users) : ISaslServer
 {
     /// <inheritdoc/>
     public SaslStep Take(ReadOnlySpan<byte> token)

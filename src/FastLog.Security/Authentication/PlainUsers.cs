@@ -23,7 +23,7 @@ public sealed class PlainUsers
     }
 
     /// <summary>What is kept of a user's password; null for an unknown name.</summary>
-    internal byte[]? HashOf(string name) => _hashes.GetValueOrDefault(name);
+    public byte[]? HashOf(string name) => _hashes.GetValueOrDefault(name);
 
     private static byte[] Hash(string password) => SHA256.HashData(Encoding.UTF8.GetBytes(password));
 }

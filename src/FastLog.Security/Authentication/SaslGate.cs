@@ -42,7 +42,7 @@ public sealed class SaslGate(Func<SaslListener> newest)
     public IEnumerable<string> Mechanisms => _listener.Options.Mechanisms.Select(mechanism => mechanism.Name);
 
     /// <summary>What the client has last logged in with, if the cluster can take that away.</summary>
-    internal UsedCredential? Credential { get; private set; }
+    public UsedCredential? Credential { get; private set; }
 
     /// <summary>Ends when a login that failed may be answered (connection.failed.authentication.delay.ms).</summary>
     public Task DelayFailureAsync() => _listener.DelayFailureAsync();

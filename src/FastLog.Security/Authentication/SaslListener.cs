@@ -37,7 +37,7 @@ public sealed class SaslListener
     public long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>The keys that its tokens are signed with; null where it takes no signed tokens.</summary>
-    internal KeySetSource? Keys { get; }
+    public KeySetSource? Keys { get; }
 
     /// <summary>The mechanism of that name, or null when it is not offered.</summary>
     public SaslServerMechanism? Find(string mechanism) => _mechanisms.GetValueOrDefault(mechanism);
@@ -62,7 +62,7 @@ public sealed class SaslListener
     public Task DelayFailureAsync() => Task.Delay(TimeSpan.FromMilliseconds(Options.FailureDelayMs), _time);
 
     /// <summary>Says whose a token is, or why this listener refuses it.</summary>
-    internal async Task<SaslStep> CheckTokenAsync(SaslServerMechanism mechanism, string token)
+    public async Task<SaslStep> CheckTokenAsync(SaslServerMechanism mechanism, string token)
     {
         await RefreshKeysAsync(mechanism, token).ConfigureAwait(false);
         return CheckToken(mechanism, token);
@@ -79,7 +79,7 @@ public sealed class SaslListener
 }
 
 /// <summary>What each side of a SCRAM login makes up.</summary>
-public static class SaslNonce
+internal static class SaslNonce
 {
     /// <summary>A text that nobody can guess, without commas.</summary>
     public static string Create() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(18));

@@ -7,5 +7,5 @@ namespace FastLog.Security.Authentication;
 /// <param name="Scram">The kind of SCRAM; null for PLAIN.</param>
 /// <param name="IsToken">Whether it is a delegation token.</param>
 /// <param name="StoredKey">What the SCRAM proof was checked with.</param>
-internal sealed record UsedCredential(
+public sealed record UsedCredential(
     string Name, ScramMechanism? Scram = null, bool IsToken = false, ReadOnlyMemory<byte> StoredKey = default);

@@ -16,11 +16,11 @@ public sealed class AclTable
 
     private AclTable(ImmutableDictionary<int, ResourceAcls> byType) => _byType = byType;
 
-    internal static AclTable Empty { get; } = new(ImmutableDictionary.Create<int, ResourceAcls>());
+    public static AclTable Empty { get; } = new(ImmutableDictionary.Create<int, ResourceAcls>());
 
     /// <summary>The table with one ACL more or less. One that was added twice holds until it is removed twice.
     /// </summary>
-    internal AclTable With(AclBinding acl, bool isAdded) =>
+    public AclTable With(AclBinding acl, bool isAdded) =>
         new(_byType.SetItem((int)acl.ResourceType, Of(acl.ResourceType).With(acl, isAdded)));
 
     /// <summary>What the ACLs of a resource say about somebody.</summary>

@@ -16,7 +16,7 @@ public static class ClientHost
     }
 
     /// <summary>Whether the host in an ACL, which may be a range or the wildcard, stands for a client's host.</summary>
-    internal static bool Matches(string ofAcl, string host) =>
+    public static bool Matches(string ofAcl, string host) =>
         ofAcl == AclBinding.Wildcard || Normalize(ofAcl) == host || HostRange.Parse(ofAcl)?.Contains(host) == true;
 
     /// <summary>The host in an ACL, written as <see cref="Of"/> writes it.</summary>

@@ -5,7 +5,7 @@ namespace FastLog.Security.Connecting;
 /// <param name="EntriesMax">The elements of all its arrays. One of three bytes becomes objects of hundreds.
 /// Integers stay small, so 16 of them count as one.</param>
 /// <param name="TextBytesMax">The size of all its strings, which doubles when they are decoded.</param>
-internal sealed record AnswerLimits(int BytesMax, long EntriesMax, long TextBytesMax)
+public sealed record AnswerLimits(int BytesMax, long EntriesMax, long TextBytesMax)
 {
     private const int HeapBytesPerEntry = 1024;
 

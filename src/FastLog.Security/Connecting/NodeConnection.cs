@@ -47,7 +47,7 @@ public sealed partial class NodeConnection : IAsyncDisposable
     public TimeSpan LongestWait => _connection.LongestWait;
 
     /// <summary>What answers may hold. Their size is fixed when the connection opens.</summary>
-    internal AnswerLimits Limits { get; set; }
+    public AnswerLimits Limits { get; set; }
 
     private ApiVersionTable Versions =>
         _versions ?? throw new InvalidOperationException("the versions are not known yet");

@@ -30,11 +30,11 @@ public sealed record NodeConnectionOptions
     public bool HasSmallRequests { get; init; }
 
     /// <summary>What an answer may hold.</summary>
-    internal AnswerLimits Limits { get; init; } = AnswerLimits.Widest;
+    public AnswerLimits Limits { get; init; } = AnswerLimits.Widest;
 
     /// <summary>Whether the server may be any that speaks the protocol, and not only a node of the own cluster.
     /// </summary>
-    internal bool IsAnyServer { get; init; }
+    public bool IsAnyServer { get; init; }
 
     /// <summary>Is warned when a token or a ticket cannot be renewed.</summary>
     public ILogger Logger { get; init; } = NullLogger.Instance;

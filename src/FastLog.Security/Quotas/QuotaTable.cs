@@ -60,7 +60,7 @@ public sealed class QuotaTable
     public IReadOnlyDictionary<QuotaEntity, IReadOnlyDictionary<string, double>> Entities => _entities;
 
     /// <summary>The names of the hosts that have a connection rate.</summary>
-    internal IEnumerable<string> Hosts => _connectionRatesOfHosts.Keys;
+    public IEnumerable<string> Hosts => _connectionRatesOfHosts.Keys;
 
     /// <summary>
     /// The limit that holds for a client. Kafka's order: the user counts before the client id, a name before the
@@ -89,7 +89,7 @@ public sealed class QuotaTable
 
     /// <summary>Connections a second that may come from an address; null for any number. Its own quota counts first,
     /// then the lowest of its names'.</summary>
-    internal double? FindRateOfHost(IPAddress address, IEnumerable<string> names)
+    public double? FindRateOfHost(IPAddress address, IEnumerable<string> names)
     {
         ArgumentNullException.ThrowIfNull(address);
         return !HasAddresses ? null
@@ -99,7 +99,7 @@ public sealed class QuotaTable
     }
 
     /// <summary>The table with one quota set, or without it for null.</summary>
-    internal QuotaTable With(QuotaEntity entity, string key, double? value)
+    public QuotaTable With(QuotaEntity entity, string key, double? value)
     {
         var values = Set(_entities.TryGetValue(entity, out var before) ? (Values)before : NoValues, key, value);
         var entities = values.IsEmpty ? _entities.Remove(entity) : _entities.SetItem(entity, values);

@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace FastLog.Storage;
 
 /// <summary>.kafka_cleanshutdown: everything in the directory was synced and closed; holds the broker's last epoch.</summary>
-internal sealed class CleanShutdownFile(IFileSystem files, string directory)
+public sealed class CleanShutdownFile(IFileSystem files, string directory)
     : SideFile<long>(files, Path.Combine(directory, Name))
 {
     public const string Name = ".kafka_cleanshutdown";

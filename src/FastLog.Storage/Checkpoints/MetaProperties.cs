@@ -9,7 +9,7 @@ namespace FastLog.Storage;
 /// <param name="DirectoryId">directory.id; empty when the file has none.</param>
 public sealed record MetaProperties(string ClusterId, int NodeId, Guid DirectoryId)
 {
-    internal const string Name = "meta.properties";
+    public const string Name = "meta.properties";
 
     /// <summary>Reads the file of a log directory; null when the directory was never formatted.</summary>
     /// <exception cref="CheckpointFormatException">The file is not one of version 1.</exception>

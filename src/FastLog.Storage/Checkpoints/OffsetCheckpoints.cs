@@ -8,7 +8,7 @@ namespace FastLog.Storage;
 /// damaged file said can be done without, but for the logs' starts, of which a copy is kept: without them records that were
 /// deleted would be served again.
 /// </summary>
-internal sealed class OffsetCheckpoints(DirectoryResources resources, string directory, string name)
+public sealed class OffsetCheckpoints(DirectoryResources resources, string directory, string name)
 {
     public const string CopySuffix = ".copy";
 

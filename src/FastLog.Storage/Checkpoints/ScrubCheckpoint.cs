@@ -11,7 +11,7 @@ public sealed record ScrubCheckpoint(
     (TopicPartition Partition, long Offset)? Next,
     IReadOnlyList<(TopicPartition Partition, long Offset)> Damaged)
 {
-    internal const string Name = "fastlog-scrub-checkpoint";
+    public const string Name = "fastlog-scrub-checkpoint";
 
     /// <exception cref="CheckpointFormatException">The text is no such file.</exception>
     internal static ScrubCheckpoint Parse(string path, string text)

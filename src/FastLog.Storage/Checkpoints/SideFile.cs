@@ -93,7 +93,7 @@ public class SideFile(IFileSystem files, string path)
 }
 
 /// <summary>A side file of text. Each kind supplies only its format.</summary>
-internal abstract class SideFile<T>(IFileSystem files, string path) : SideFile(files, path)
+public abstract class SideFile<T>(IFileSystem files, string path) : SideFile(files, path)
 {
     /// <summary>What a missing or damaged file stands for.</summary>
     protected abstract T Empty { get; }

@@ -10,7 +10,7 @@ namespace FastLog.Storage.Checkpoints;
 /// <para>Without the file, another broker has written what lies below the recovery points, and only the timestamps tell
 /// its age. So the file is written before a recovery point passes the first batch of a producer.</para>
 /// </summary>
-internal sealed class StoredAppendTimes(DirectoryResources resources, string directory)
+public sealed class StoredAppendTimes(DirectoryResources resources, string directory)
 {
     private readonly Lock _lock = new();
     private readonly AppendTimesFile _file = new(resources.Files, directory);

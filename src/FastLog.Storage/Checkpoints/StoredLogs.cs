@@ -7,7 +7,7 @@ namespace FastLog.Storage;
 /// folder that is gone from one that was never made. Kafka's checkpoints cannot: they go by name, and may still tell of
 /// a deleted topic. Thread-safe.
 /// </summary>
-internal sealed class StoredLogs(IFileSystem files, string directory, ILogger logger)
+public sealed class StoredLogs(IFileSystem files, string directory, ILogger logger)
 {
     public const string Name = "stored-logs-checkpoint";
 

@@ -4,7 +4,7 @@ namespace FastLog.Storage.Cleaning;
 /// <param name="SizeInBytes">The dirty bytes of those that are due, with what has been written to them since.</param>
 /// <param name="IsOverdue">Whether one has a dirty record that is older than <c>max.compaction.lag.ms</c>.</param>
 /// <param name="MovedPerByte">How many bytes the disk now moves to take one off the backlog; at least 1.</param>
-internal readonly record struct CleanerBacklog(long SizeInBytes, bool IsOverdue, double MovedPerByte)
+public readonly record struct CleanerBacklog(long SizeInBytes, bool IsOverdue, double MovedPerByte)
 {
     public static CleanerBacklog Of(IEnumerable<PartitionLog> logs)
     {

@@ -95,11 +95,11 @@ public sealed partial class LogCleaner : IDisposable
     }
 
     /// <summary>How long ago the last pause for the configured rate ended; infinite if there was none.</summary>
-    internal double ThrottledAgoMs =>
+    public double ThrottledAgoMs =>
         _time.GetElapsedTime(0).TotalMilliseconds - (Volatile.Read(ref _crew)?.HeldUntilMs ?? double.NegativeInfinity);
 
     /// <summary>What the cleaner has yet to do in a directory; nothing while it rests. It needs no disk.</summary>
-    internal CleanerBacklog BacklogIn(LogDirectory directory) =>
+    public CleanerBacklog BacklogIn(LogDirectory directory) =>
         CleanerBacklog.Of(Volatile.Read(ref _crew)?.IsAtWorkIn(directory) == true ? directory.Logs : []);
 
     /// <summary>

@@ -6,7 +6,7 @@ namespace FastLog.Storage;
 /// <summary>What an active producer's last batch is known by; without it compaction would make the producer a new one.</summary>
 /// <param name="LastDataOffset">Offset of its last record, -1 when only a marker is known of it.</param>
 /// <param name="ProducerEpoch">Its epoch.</param>
-internal readonly record struct LastOfProducer(long LastDataOffset, short ProducerEpoch)
+public readonly record struct LastOfProducer(long LastDataOffset, short ProducerEpoch)
 {
     public bool Matches(in RecordBatchHeader header) =>
         LastDataOffset >= 0

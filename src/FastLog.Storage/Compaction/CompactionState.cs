@@ -91,10 +91,10 @@ public sealed class CompactionState
         Volatile.Write(ref _erasedByMs, Math.Min(Volatile.Read(ref _erasedByMs), deadlineMs));
 
     /// <summary>A copy of the log begins, so it gets none of the records that have been removed so far.</summary>
-    internal void BeginCopy() => Volatile.Write(ref _erasedByMs, long.MaxValue);
+    public void BeginCopy() => Volatile.Write(ref _erasedByMs, long.MaxValue);
 
     /// <summary>Whether that copy may hold records that the log has erased, beyond their deadline.</summary>
-    internal bool IsCopyOverdue(long nowMs) => !IsRunning && nowMs >= Volatile.Read(ref _erasedByMs);
+    public bool IsCopyOverdue(long nowMs) => !IsRunning && nowMs >= Volatile.Read(ref _erasedByMs);
 
     internal bool TryBegin() => !Interlocked.Exchange(ref _isRunning, true);
 

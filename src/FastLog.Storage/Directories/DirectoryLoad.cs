@@ -4,7 +4,7 @@ using FastLog.Storage.Flushing;
 namespace FastLog.Storage.Directories;
 
 /// <summary>A snapshot of the load on a log directory. Its totals count from the directory's opening.</summary>
-internal sealed record DirectoryLoad
+public sealed record DirectoryLoad
 {
     /// <summary>The steps that commit through the journal.</summary>
     public Steps Journal { get; init; }

@@ -7,7 +7,7 @@ public sealed partial class LogDirectory
 {
     /// <summary>Looks for all reasons why <see cref="Open"/> would refuse a directory, and changes nothing.</summary>
     /// <exception cref="LogDirectoryException">There is one.</exception>
-    internal static void CheckOpening(string path, LogDirectoryOptions options, IFileSystem files)
+    public static void CheckOpening(string path, LogDirectoryOptions options, IFileSystem files)
     {
         if (files.FileExists(Path.Combine(path, LockName)))
         {

@@ -7,7 +7,7 @@ public sealed partial class LogDirectory
     private readonly PriorityQueue<LogRolls, long> _plannedRolls = new();
 
     /// <summary>Does the rolls whose time has come, one after the other. For the broker's scheduler.</summary>
-    internal void RollPlannedSegments() => Guarded(() =>
+    public void RollPlannedSegments() => Guarded(() =>
     {
         while (TakeDueRoll() is { } log)
         {

@@ -9,7 +9,7 @@ public sealed partial class LogDirectory
     /// Checkpoints the logs that have grown most, if a start would otherwise read too much of them. For the broker's
     /// scheduler, every few seconds: at a high rate, one period of the recovery points holds gigabytes.
     /// </summary>
-    internal void CheckpointBusyLogs() => Guarded(() =>
+    public void CheckpointBusyLogs() => Guarded(() =>
     {
         var due = FindDueSnapshots();
         var rolled = FindLogsWith(log => log.Snapshots.SealedBytesAfter(Checkpoints.RecoveryPoints[log.Partition]));

@@ -139,7 +139,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     internal CommitLoad CommitLoad => Disk.Device.CommitLoad;
 
     /// <summary>Why the directory has given up the journal on its own device; null when it has not.</summary>
-    internal Exception? JournalFailure => _journal?.Failure;
+    public Exception? JournalFailure => _journal?.Failure;
 
     /// <summary>The clock, for metrics.</summary>
     internal TimeProvider Time => _resources.Time;
@@ -162,18 +162,18 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     internal DirectoryCheckpoints Checkpoints { get; }
 
     /// <summary>The threads that may wait for this directory and its journal.</summary>
-    internal DiskExecutor Disk { get; }
+    public DiskExecutor Disk { get; }
 
     internal KnownDiskLimit DiskLimit { get; }
 
     /// <summary>The folder of log.flush.journal.dir that was in use at the start; null for none.</summary>
-    internal string? JournalFolder { get; private set; }
+    public string? JournalFolder { get; private set; }
 
     /// <summary>Takes a snapshot, without waiting for the disk.</summary>
-    internal DirectoryLoad ReadLoad() => DirectoryLoad.Read(_flusher, Disk.Device, DiskLimit);
+    public DirectoryLoad ReadLoad() => DirectoryLoad.Read(_flusher, Disk.Device, DiskLimit);
 
     /// <summary>Takes what the settings say of the disk, without waiting for it.</summary>
-    internal void ConfigureDisk(DiskLimit limit, int latencyMsMax)
+    public void ConfigureDisk(DiskLimit limit, int latencyMsMax)
     {
         DiskLimit.Configure(limit);
         Disk.Device.BoundLatency(latencyMsMax);
@@ -181,12 +181,12 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
 
     /// <summary>Whether the file of a journal that is needed has gone from its folder.</summary>
     /// <exception cref="DiskException">A device does not say.</exception>
-    internal bool HasLostJournalFile() =>
+    public bool HasLostJournalFile() =>
         new JournalGuard(_files, DirectoryPath).Exists && _journal?.Place is { Folder: not null, Exists: false };
 
     /// <summary>Size and free space of the file system under <see cref="JournalFolder"/>.</summary>
     /// <exception cref="DiskException">The device does not say.</exception>
-    internal DiskSpace MeasureJournalSpace() => _files.SpaceOf(JournalFolder!);
+    public DiskSpace MeasureJournalSpace() => _files.SpaceOf(JournalFolder!);
 
     DirectoryCheckpoints ILogHome.Checkpoints => Checkpoints;
 

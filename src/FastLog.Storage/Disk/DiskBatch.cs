@@ -9,7 +9,7 @@ namespace FastLog.Storage;
 /// </summary>
 /// <param name="disk">The disk that the threads belong to.</param>
 /// <param name="threadsMax">With 1 the caller does all requests itself, in order.</param>
-internal sealed class DiskBatch(DiskExecutor disk, int threadsMax) : IDisposable
+public sealed class DiskBatch(DiskExecutor disk, int threadsMax) : IDisposable
 {
     private readonly List<DiskRequest> _requests = [];
     private readonly List<DiskRequest> _blocking = [];

@@ -3,7 +3,7 @@ using System.Buffers;
 namespace FastLog.Storage;
 
 /// <summary>One write or sync of a <see cref="DiskBatch"/>. The batch uses the object again later.</summary>
-internal sealed class DiskRequest
+public sealed class DiskRequest
 {
     private Memory<byte> _lastBlock;
     private Action? _call;

@@ -6,7 +6,7 @@ namespace FastLog.Storage;
 /// The files of one log directory and its journal. Each call is first announced to <see cref="DiskAccess"/>, which
 /// notes the disk's progress and checks that the thread may wait.
 /// </summary>
-internal sealed class OwnedFileSystem(IFileSystem files, DiskExecutor disk) : IFileSystem, ISyncAllDoubts
+public sealed class OwnedFileSystem(IFileSystem files, DiskExecutor disk) : IFileSystem, ISyncAllDoubts
 {
     public IFile Open(string path, FileOpenMode mode) => new OwnedFile(For("open", path).Open(path, mode), disk);
 

@@ -5,7 +5,7 @@ namespace FastLog.Storage;
 /// leader-epoch-checkpoint at rolls and cuts, and before its recovery point passes. Recovery replays later batches.
 /// Readers and the writer are kept apart by a lock of its own: lookups are rare and short.
 /// </summary>
-internal sealed class LeaderEpochCache
+public sealed class LeaderEpochCache
 {
     private readonly Lock _lock = new();
     private readonly List<EpochEntry> _entries = [];

@@ -4,7 +4,7 @@ namespace FastLog.Storage.Flushing;
 
 /// <summary>What a runner of the flusher may take up.</summary>
 [Flags]
-internal enum Work
+public enum Work
 {
     Commits = 1,
     CatchUps = 2,

@@ -10,7 +10,7 @@ namespace FastLog.Storage.Gathering;
 /// Chunks lie at multiples of their size in the file, so whole blocks of the file are whole blocks of memory.
 /// <para>Concurrency: one thread adds, one writes the bytes out, and any number read or evict, side by side.</para>
 /// </summary>
-internal sealed class CachedTail(TailCache cache)
+public sealed class CachedTail(TailCache cache)
 {
     private const int ChunkBytes = TailCache.ChunkBytes;
 

@@ -12,7 +12,7 @@ namespace FastLog.Storage.Gathering;
 /// write-out that fails all the same is as final as a failed sync.</para>
 /// <para>Concurrency: one thread at a time appends or truncates. Syncs and reads may run beside it.</para>
 /// </summary>
-internal sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableFile, IDisposable
+public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableFile, IDisposable
 {
     private const int BlockBytes = IFile.BlockBytes;
     private const int ReserveBytesMin = 256 * 1024;

@@ -10,7 +10,7 @@ namespace FastLog.Storage.Gathering;
 /// <para>The cache grows only while the heap has room to spare. Otherwise it counts as full.</para>
 /// <para>Safe for threads. Lock order: a tail's lock, then this one.</para>
 /// </summary>
-internal sealed class TailCache(LogDirectoryOptions options)
+public sealed class TailCache(LogDirectoryOptions options)
 {
     public const int ChunkBytes = 16 * 1024;
 
@@ -158,7 +158,7 @@ internal sealed class TailCache(LogDirectoryOptions options)
     }
 
     /// <summary>A piece of the cache. While it is lent, it stands for a piece of a file.</summary>
-    internal sealed class Chunk : ReadOnlySequenceSegment<byte>
+    public sealed class Chunk : ReadOnlySequenceSegment<byte>
     {
         public Chunk(int number, Memory<byte> bytes) => (Number, Bytes, Memory) = (number, bytes, bytes);
 

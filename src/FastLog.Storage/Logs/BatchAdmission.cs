@@ -7,7 +7,7 @@ namespace FastLog.Storage;
 /// What can be said about records before the log is asked: pure, and done before its lock is taken, so that the CRCs of
 /// several appends are computed side by side.
 /// </summary>
-internal readonly struct BatchAdmission
+public readonly struct BatchAdmission
 {
     private static readonly BatchCheckOptions ClientOptions = BatchCheckOptions.Client with { ToleratesMisnumbered = true };
 

@@ -44,7 +44,7 @@ public sealed partial class PartitionLog
     /// Appends or refuses batches if that needs no disk. Otherwise it changes nothing and returns false, and the caller
     /// appends them with their admission on <see cref="Writes"/>. Each caller keeps its own batches in order.
     /// </summary>
-    internal bool TryAppendToMemory(
+    public bool TryAppendToMemory(
         in ReadOnlySequence<byte> records,
         AppendOrigin origin,
         int leaderEpoch,
@@ -59,7 +59,7 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>Appends batches that were checked already. It may wait for the disk.</summary>
-    internal AppendResult Append(
+    public AppendResult Append(
         in ReadOnlySequence<byte> records,
         in BatchAdmission admission,
         AppendOrigin origin,
@@ -100,7 +100,7 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>Checks batches as far as that needs no state of the log. It takes no lock.</summary>
-    internal BatchAdmission Admit(in ReadOnlySequence<byte> records, AppendOrigin origin, TransactionGuard? guard)
+    public BatchAdmission Admit(in ReadOnlySequence<byte> records, AppendOrigin origin, TransactionGuard? guard)
     {
         BatchAdmission admission = origin == AppendOrigin.Client
             ? BatchAdmission.OfClient(records, Config, Set.NowMs)

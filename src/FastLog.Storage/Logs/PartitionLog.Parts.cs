@@ -45,7 +45,7 @@ public sealed partial class PartitionLog
     public bool MayReadFromDisk(long offset, int maxBytes) => Reader.MayReadFromDisk(offset, maxBytes);
 
     /// <inheritdoc cref="LogReader.FindLoad"/>
-    internal PageLoad? FindLoad(long offset, int maxBytes, BacklogKind kind) => Reader.FindLoad(offset, maxBytes, kind);
+    public PageLoad? FindLoad(long offset, int maxBytes, BacklogKind kind) => Reader.FindLoad(offset, maxBytes, kind);
 
     /// <inheritdoc cref="LogReader.Load"/>
     public CheckedBytes Load(long offset, int maxBytes, long upperBoundOffset, bool atLeastOneBatch) =>
@@ -85,15 +85,15 @@ public sealed partial class PartitionLog
     public int ExpireProducers(long expirationMs) => Producers.ExpireProducers(expirationMs);
 
     /// <inheritdoc cref="LogProducers.TellAppendTimes"/>
-    internal byte[] TellAppendTimes(long fetchOffset, long highWatermark) =>
+    public byte[] TellAppendTimes(long fetchOffset, long highWatermark) =>
         Producers.TellAppendTimes(fetchOffset, highWatermark);
 
     /// <inheritdoc cref="LogProducers.AgeCopies"/>
-    internal void AgeCopies(ReadOnlySpan<byte> told, long committedEndOffset) =>
+    public void AgeCopies(ReadOnlySpan<byte> told, long committedEndOffset) =>
         Producers.AgeCopies(told, committedEndOffset);
 
     /// <summary>Whether the log keeps state for a producer.</summary>
-    internal bool KnowsProducer(long producerId)
+    public bool KnowsProducer(long producerId)
     {
         using (Set.InMemory())
         {

@@ -6,6 +6,6 @@ namespace FastLog.Storage;
 public sealed partial class PartitionLog
 {
     /// <inheritdoc cref="UnreadSearch.Find"/>
-    internal (long Offset, long? TimestampMs) FindUnread(long offset, long lastStableOffset, long highWatermark) =>
+    public (long Offset, long? TimestampMs) FindUnread(long offset, long lastStableOffset, long highWatermark) =>
         new UnreadSearch(Set).Find(offset, lastStableOffset, highWatermark);
 }

@@ -123,31 +123,31 @@ public sealed partial class PartitionLog
     }
 
     /// <inheritdoc cref="SegmentSet.Condition"/>
-    internal LogCondition Condition => Set.Condition;
+    public LogCondition Condition => Set.Condition;
 
     /// <summary>False once the log is closed, or its directory is offline.</summary>
-    internal bool IsUsable => Set.IsUsable;
+    public bool IsUsable => Set.IsUsable;
 
     /// <summary>The threads that may wait for the log's disk.</summary>
-    internal DiskExecutor Disk => Set.Store.Resources.Disk;
+    public DiskExecutor Disk => Set.Store.Resources.Disk;
 
     /// <summary>Takes the appends and cuts that need the disk, in their order.</summary>
-    internal DiskLine Writes => field ?? Interlocked.CompareExchange(ref field, new(() => Disk), null) ?? field;
+    public DiskLine Writes => field ?? Interlocked.CompareExchange(ref field, new(() => Disk), null) ?? field;
 
     internal SegmentSet Set { get; }
 
     internal LogCommits Commits { get; }
 
-    internal LogGathering Gathering { get; }
+    public LogGathering Gathering { get; }
 
     internal LogReader Reader { get; }
 
-    internal Parts.LateReaders Late => Gathering.Late;
+    public Parts.LateReaders Late => Gathering.Late;
 
     internal LogProducers Producers { get; }
 
     /// <summary>How many producers it keeps state for. It takes no lock, so it may be a moment behind.</summary>
-    internal int ProducersCount => Producers.Table.Count;
+    public int ProducersCount => Producers.Table.Count;
 
     internal LogRolls Rolls { get; }
 
@@ -155,7 +155,7 @@ public sealed partial class PartitionLog
     /// Sends the appends that no sync follows to the disk, and waits for that. Background work calls it after each piece,
     /// or it would go at the speed of memory and leave commits behind a long queue.
     /// </summary>
-    internal void WriteBack()
+    public void WriteBack()
     {
         try
         {

@@ -10,7 +10,7 @@ namespace FastLog.Storage;
 public sealed class BatchCursor : IDisposable
 {
     /// <summary>What is read at once by default.</summary>
-    internal const int ReadBytesMax = 128 * 1024;
+    public const int ReadBytesMax = 128 * 1024;
 
     private readonly LogReader _reader;
     private readonly long _upperBoundOffset;

@@ -7,7 +7,7 @@ namespace FastLog.Storage;
 /// The leader epoch of each log's last committed record. A folder from a backup may end in records that were never
 /// committed, and be as long as the log that it replaces. Only its older epoch tells it apart.
 /// </summary>
-internal sealed class CommittedEpochs(DirectoryResources resources, string directory)
+public sealed class CommittedEpochs(DirectoryResources resources, string directory)
 {
     private const int CrcBits = 32;
 

@@ -7,7 +7,7 @@ namespace FastLog.Storage;
 /// <para>Concurrency: each file has its own lock, and logs are looked at under it. A cut takes that lock after it has
 /// lowered the log's own offsets, so no checkpoint keeps what was cut.</para>
 /// </summary>
-internal sealed class DirectoryCheckpoints(string path, DirectoryResources resources)
+public sealed class DirectoryCheckpoints(string path, DirectoryResources resources)
 {
     public OffsetCheckpoints RecoveryPoints { get; } = new(resources, path, OffsetCheckpointFile.RecoveryPoint);
 

@@ -1,7 +1,7 @@
 namespace FastLog.Storage;
 
 /// <summary>How the parts of a log reach its listener without knowing the whole log.</summary>
-internal interface ILogEvents
+public interface ILogEvents
 {
     void OnAppended(long logEndOffset);
 

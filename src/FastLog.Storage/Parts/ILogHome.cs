@@ -1,7 +1,7 @@
 namespace FastLog.Storage;
 
 /// <summary>What a log needs of the directory it lives in. Lock order: a log's lock first, then the directory's.</summary>
-internal interface ILogHome
+public interface ILogHome
 {
     /// <summary>Null for the copy of a moving log, of which nothing is noted.</summary>
     DirectoryCheckpoints? Checkpoints { get; }

@@ -6,7 +6,7 @@ namespace FastLog.Storage.Parts;
 /// Where the slowest consumer and the slowest follower of a log are, among those that have lately needed the disk. It
 /// takes no lock, because a race only makes an estimate less exact.
 /// </summary>
-internal sealed class LateReaders(SegmentSet set)
+public sealed class LateReaders(SegmentSet set)
 {
     /// <summary>A reader of many partitions may take this long to come back to one of them.</summary>
     private const int ForgottenAfterMs = 30_000;

@@ -4,7 +4,7 @@ using FastLog.Storage.Parts;
 namespace FastLog.Storage;
 
 /// <summary>One log as the flusher sees it: what is still to be committed, and who hears when it is.</summary>
-internal sealed class LogCommits(SegmentSet set) : IScheduledLog
+public sealed class LogCommits(SegmentSet set) : IScheduledLog
 {
     private ILogHome? _queuedAt;
     private ILogEvents? _listener;

@@ -7,7 +7,7 @@ using FastLog.Storage.Parts;
 namespace FastLog.Storage;
 
 /// <summary>A busy log gathers its appends in memory; one that falls idle leaves its file as Kafka would.</summary>
-internal sealed class LogGathering(SegmentSet set, LogCommits commits)
+public sealed class LogGathering(SegmentSet set, LogCommits commits)
 {
     private GatherRule _gatherRule = new();
     private volatile bool _isGathering;

@@ -8,7 +8,7 @@ namespace FastLog.Storage;
 /// lock keeps the log's end. Both are held across calls to the disk, so only its threads take them. The memory lock
 /// guards the tables. Any thread takes it, and a call to the disk fails while it is held.
 /// </summary>
-internal sealed class LogLocks
+public sealed class LogLocks
 {
     private readonly Lock _shape = new();
     private readonly Lock _appends = new();

@@ -10,7 +10,7 @@ namespace FastLog.Storage;
 /// What a log knows of its producers and their transactions: the table, its snapshots, and how it is rebuilt after a
 /// cut and around holes.
 /// </summary>
-internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded, AppendTimes times)
+public sealed class LogProducers(SegmentSet set, ProducerStateTable loaded, AppendTimes times)
 {
     // Ages that were told a moment ago are too low by that moment, which only keeps producers for longer.
     private const int ToldValidMs = 1000;

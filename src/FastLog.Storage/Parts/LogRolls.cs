@@ -5,7 +5,7 @@ using FastLog.Records;
 namespace FastLog.Storage;
 
 /// <summary>Starts a log's new segments.</summary>
-internal sealed class LogRolls(SegmentSet set, LogCommits commits, LogProducers producers, LogGathering gathering)
+public sealed class LogRolls(SegmentSet set, LogCommits commits, LogProducers producers, LogGathering gathering)
 {
     private const long NoOffset = -1;
 

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace FastLog.Storage;
 
 /// <summary>What one log had written and not yet committed when the flusher came by.</summary>
-internal struct PendingFlush
+public struct PendingFlush
 {
     public required LogCommits Log { get; init; }
 

@@ -5,7 +5,7 @@ namespace FastLog.Storage;
 /// <param name="LastOffset">The offset of their last record.</param>
 /// <param name="MaxTimestampMs">Their largest timestamp; -1 for none.</param>
 /// <param name="NowMs">The time of the append.</param>
-internal readonly record struct RollRule(long SizeInBytes, long LastOffset, long MaxTimestampMs, long NowMs)
+public readonly record struct RollRule(long SizeInBytes, long LastOffset, long MaxTimestampMs, long NowMs)
 {
     /// <summary>The least that Kafka allows for segment.bytes.</summary>
     private const int SegmentBytesMin = 1024 * 1024;

@@ -11,7 +11,7 @@ namespace FastLog.Storage;
 /// whole. Any thread works <see cref="InMemory"/>. Only the disk's threads <see cref="PauseAppends"/> and
 /// <see cref="KeepSegments"/>, and the operations that change the list check that they have.</para>
 /// </summary>
-internal sealed class SegmentSet : ISegmentsOwner
+public sealed class SegmentSet : ISegmentsOwner
 {
     private readonly LogLocks _locks = new();
     private volatile ILogHome _home;

@@ -8,7 +8,7 @@ namespace FastLog.Storage.Producers;
 /// <para>A mark may be later than its batches, but never earlier. Batches after the last mark count as new. So a lost
 /// mark keeps producers for longer, and never lets a retry be stored twice. Used under the log's lock.</para>
 /// </summary>
-internal sealed class AppendTimes
+public sealed class AppendTimes
 {
     /// <summary>How many marks cover producer.id.expiration.ms. A producer may be kept one such step longer.</summary>
     public const int StepsCount = 32;

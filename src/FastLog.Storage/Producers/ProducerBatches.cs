@@ -7,7 +7,7 @@ namespace FastLog.Storage;
 /// <param name="LastOffset">Offset of its last record.</param>
 /// <param name="OffsetDelta">Number of its records less one.</param>
 /// <param name="TimestampMs">Its largest timestamp.</param>
-internal readonly record struct ProducerBatch(int LastSequence, long LastOffset, int OffsetDelta, long TimestampMs)
+public readonly record struct ProducerBatch(int LastSequence, long LastOffset, int OffsetDelta, long TimestampMs)
 {
     public int FirstSequence => Records.RecordBatchHeader.DecrementSequence(LastSequence, OffsetDelta);
 
@@ -15,7 +15,7 @@ internal readonly record struct ProducerBatch(int LastSequence, long LastOffset,
 }
 
 /// <summary>The newest five batches of a producer: as many as a client may have in flight.</summary>
-internal struct ProducerBatches
+public struct ProducerBatches
 {
     public const int Capacity = 5;
 

@@ -5,7 +5,7 @@ namespace FastLog.Storage.Producers;
 /// <param name="EndOffset">The cluster took the batches below it too long ago.</param>
 /// <param name="UntimedEndOffset">Below it, only their timestamps tell how old batches are.</param>
 /// <param name="TimeMs">What happened at this time, or before it, is too long ago.</param>
-internal readonly record struct ProducerExpiry(long EndOffset, long UntimedEndOffset, long TimeMs)
+public readonly record struct ProducerExpiry(long EndOffset, long UntimedEndOffset, long TimeMs)
 {
     /// <summary>No mark keeps the producers of the batches below this offset.</summary>
     public long OldEndOffset => Math.Max(EndOffset, UntimedEndOffset);

@@ -1,7 +1,7 @@
 namespace FastLog.Storage;
 
 /// <summary>What a log knows of one producer.</summary>
-internal sealed class ProducerState(long producerId)
+public sealed class ProducerState(long producerId)
 {
     public const long NoTransaction = -1;
 

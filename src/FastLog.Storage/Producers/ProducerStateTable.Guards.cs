@@ -3,7 +3,7 @@ using FastLog.Records;
 namespace FastLog.Storage;
 
 /// <content>What coordinators write, and which transactions may begin (KIP-890).</content>
-internal sealed partial class ProducerStateTable
+public sealed partial class ProducerStateTable
 {
     private readonly Dictionary<long, TransactionGuard> _guards = [];
 

@@ -4,7 +4,7 @@ using FastLog.Storage.Producers;
 namespace FastLog.Storage;
 
 /// <summary>What the table says to a batch of an idempotent producer.</summary>
-internal enum SequenceCheck
+public enum SequenceCheck
 {
     Accepted,
     Duplicate,
@@ -19,7 +19,7 @@ internal enum SequenceCheck
 /// All producers of one log: decides on duplicates and gaps (KIP-98, KIP-185), knows the open transactions. Pure: the
 /// log feeds it batches in offset order, and after a reopen the same batches again. Used under the log's lock.
 /// </summary>
-internal sealed partial class ProducerStateTable
+public sealed partial class ProducerStateTable
 {
     // A table that is being filled grows by so many and an eighth between two scans, which keeps their cost linear.
     public const int GrowthMin = 16;

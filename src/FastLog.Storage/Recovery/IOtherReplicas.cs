@@ -1,7 +1,7 @@
 namespace FastLog.Storage;
 
 /// <summary>What a damaged log asks of whoever replicates it. The log keeps none of the answers.</summary>
-internal interface IOtherReplicas
+public interface IOtherReplicas
 {
     /// <summary>Whether other replicas were given every committed record, and so can settle a doubt.</summary>
     bool HaveCopies { get; }

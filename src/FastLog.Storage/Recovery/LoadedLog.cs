@@ -9,7 +9,7 @@ namespace FastLog.Storage;
 /// <param name="IsClean">The directory was shut down cleanly.</param>
 /// <param name="IsSynced">It was not, but the file system was synced since: what is found will be found again.</param>
 /// <param name="HighWatermark">All below was on this disk when it was committed; 0 when that is not known.</param>
-internal readonly record struct LoadRequest(
+public readonly record struct LoadRequest(
     long RecoveryPoint, long LogStartOffset, bool IsClean, bool IsSynced = false, long HighWatermark = 0)
 {
     /// <summary>No crash can have taken what lies below.</summary>
@@ -34,7 +34,7 @@ internal readonly record struct LoadRequest(
 }
 
 /// <summary>A log as it was found and put right; everything in it is synced.</summary>
-internal sealed class LoadedLog
+public sealed class LoadedLog
 {
     public required ImmutableArray<LogSegment> Segments { get; init; }
 

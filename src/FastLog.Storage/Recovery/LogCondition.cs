@@ -2,7 +2,7 @@ namespace FastLog.Storage;
 
 /// <summary>The worst thing that is wrong with a log. Each value is one row of <see cref="LogCondition.Rows"/>.
 /// </summary>
-internal enum LogFault
+public enum LogFault
 {
     /// <summary>Nothing is known to be wrong.</summary>
     None,
@@ -34,7 +34,7 @@ internal enum LogFault
 /// <param name="TrustedEnd">The records below it count in an election; -1 when there are none to count.</param>
 /// <param name="LastEpoch">The leader epoch of the last of these records; -1 for none.</param>
 /// <param name="PromisedEnd">The offset that a short log had reached at least; -1 when that is not known.</param>
-internal readonly record struct LogCondition(LogFault Fault, long TrustedEnd, int LastEpoch, long PromisedEnd)
+public readonly record struct LogCondition(LogFault Fault, long TrustedEnd, int LastEpoch, long PromisedEnd)
 {
     /// <summary>The table that decides. Any facts fit exactly one row, so the order of the rows means nothing.
     /// </summary>
@@ -60,7 +60,7 @@ internal readonly record struct LogCondition(LogFault Fault, long TrustedEnd, in
     }
 
     /// <summary>One case of the table. A column that is null fits whatever was found.</summary>
-    internal sealed record Row(
+    public sealed record Row(
         LogFiles Files, bool? HasLostStart, bool? IsContradicted, bool? IsOlder, bool? HasHoles, LogFault Fault)
     {
         public bool Fits(LogFindings found) => Files == found.Files

@@ -55,10 +55,10 @@ public sealed class LogDamage
     public bool HoldsProducersBack => UnreplayedOffset is not null && _others.MayRepairSoon;
 
     /// <summary>What speaks against records that pass their checks.</summary>
-    internal LogDoubts Doubts => _doubts;
+    public LogDoubts Doubts => _doubts;
 
     /// <summary>Who is asked about the other replicas.</summary>
-    internal IOtherReplicas Others
+    public IOtherReplicas Others
     {
         get => _others;
         set => _others = value;
@@ -100,7 +100,7 @@ public sealed class LogDamage
     internal void NoteAge(CopyAge age) => Change(() => _doubts = _doubts.WithAge(age));
 
     /// <summary>The log has led, or has matched its leader's, so it no longer counts as a backup.</summary>
-    internal void NoteConfirmed()
+    public void NoteConfirmed()
     {
         // A follower confirms its log with every fetch, and nearly always that is no news.
         if (IsOlderCopy)

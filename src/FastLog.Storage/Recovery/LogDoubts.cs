@@ -7,7 +7,7 @@ namespace FastLog.Storage;
 /// <param name="FirstOffset">From where on the records may be wrong; null when nothing contradicts them.</param>
 /// <param name="HasLostStart">Whether the log starts later than the copy of its checkpoint says.</param>
 /// <param name="Age">Whether its folder may be a backup.</param>
-internal sealed record LogDoubts(long? FirstOffset, bool HasLostStart, CopyAge Age)
+public sealed record LogDoubts(long? FirstOffset, bool HasLostStart, CopyAge Age)
 {
     public static LogDoubts None { get; } = new(null, false, CopyAge.Current);
 

@@ -1,7 +1,7 @@
 namespace FastLog.Storage;
 
 /// <summary>What became of a log's files when they were last opened.</summary>
-internal enum LogFiles
+public enum LogFiles
 {
     /// <summary>The log is open.</summary>
     Open,
@@ -18,7 +18,7 @@ internal enum LogFiles
 /// <param name="Files">Whether the log could be opened.</param>
 /// <param name="EndOffset">Where the batches end that were found.</param>
 /// <param name="EpochBefore">The leader epoch of the record before an offset; -1 for none.</param>
-internal sealed record LogFindings(LogFiles Files, long EndOffset, Func<long, int> EpochBefore)
+public sealed record LogFindings(LogFiles Files, long EndOffset, Func<long, int> EpochBefore)
 {
     public static LogFindings Missing { get; } = new(LogFiles.Missing, EndOffset: -1, _ => -1);
 

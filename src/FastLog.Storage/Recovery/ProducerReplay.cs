@@ -15,7 +15,7 @@ namespace FastLog.Storage;
 /// <param name="mayHaveGaps">Whether compaction may have left offsets without records.</param>
 /// <param name="makeReady">Sees to a segment's indexes before they are used.</param>
 /// <param name="expiry">The producers that are forgotten on the way.</param>
-internal sealed class ProducerReplay(
+public sealed class ProducerReplay(
     SegmentStore store,
     IEnumerable<string> names,
     ImmutableArray<LogSegment> segments,

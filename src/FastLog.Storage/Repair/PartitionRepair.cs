@@ -179,7 +179,7 @@ public sealed class PartitionRepair
 
     /// <summary>Where the last damaged segment before a limit ends, but no later than the limit; 0 when there is none.
     /// After a contradiction no segment counts as intact.</summary>
-    internal long DamagedEndBefore(long limit)
+    public long DamagedEndBefore(long limit)
     {
         var (segments, end) = (Segments, Damage.DoubtedOffset < limit ? limit : 0);
         foreach (var (offset, _) in Damage.Segments)
@@ -229,7 +229,7 @@ public sealed class PartitionRepair
     }
 
     /// <summary>Begins an empty patch for the segment with a base offset.</summary>
-    internal SegmentPatch BeginPatch(long segmentOffset) => new(_set, _producers, segmentOffset);
+    public SegmentPatch BeginPatch(long segmentOffset) => new(_set, _producers, segmentOffset);
 
     private void SurveyNoted(CancellationToken cancellation)
     {

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Storage;
 
 /// <summary>What the segments of one directory share: its disk, descriptors and memory, each with a bound.</summary>
-internal sealed class DirectoryResources
+public sealed class DirectoryResources
 {
     private readonly ConcurrentDictionary<string, int> _failedFiles = new();
 

@@ -29,14 +29,14 @@ public sealed class DirectorySpace
     public long RefusalsCount => Volatile.Read(ref _refusalsCount);
 
     /// <summary>What <see cref="Measure"/> last found, for threads that must not wait for the disk.</summary>
-    internal DiskSpace? LastMeasured => _measured?.Value;
+    public DiskSpace? LastMeasured => _measured?.Value;
 
     internal SpaceReserve Reserve { get; }
 
     internal DelayedRemoval Removal { get; }
 
     /// <inheritdoc cref="DelayedRemoval.OverdueBytes"/>
-    internal long OverdueBytes => Removal.OverdueBytes;
+    public long OverdueBytes => Removal.OverdueBytes;
 
     // A full quota shows by refusals only: for a while after one, whoever was refused wants the next free room.
     internal bool IsFull =>

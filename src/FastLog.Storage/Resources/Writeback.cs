@@ -11,7 +11,7 @@ namespace FastLog.Storage;
 /// <param name="disk">Does the steps. If it has no threads, a test calls <see cref="RunWaiting"/>.</param>
 /// <param name="stepBytes">How much of a segment is written at a time.</param>
 /// <param name="onFailure">Told when the disk has failed.</param>
-internal sealed class Writeback(DiskExecutor disk, int stepBytes, Action<Exception> onFailure) : IDiskWork
+public sealed class Writeback(DiskExecutor disk, int stepBytes, Action<Exception> onFailure) : IDiskWork
 {
     // With several logs, the disk has the step of one thread while the other waits for a core.
     private const int RunningMax = 2;

@@ -9,7 +9,7 @@ namespace FastLog.Storage;
 /// read through the directory's <see cref="IndexCache"/>. Safe for one writer and many readers. Appends and reads from
 /// memory take only the buffer's lock, which is never held across a call to the disk.
 /// </summary>
-internal abstract class EntryFile
+public abstract class EntryFile
 {
     private const int BufferBytes = 4096;
     private const int EntrySizeBytesMax = 16;

@@ -8,7 +8,7 @@ namespace FastLog.Storage;
 /// reader waits for another. A slot takes memory when it is used, first that of deleted files.
 /// </summary>
 /// <param name="sizeBytesMax">The most bytes to hold; there is always room for one page.</param>
-internal sealed class IndexCache(long sizeBytesMax)
+public sealed class IndexCache(long sizeBytesMax)
 {
     // Holds whole entries of both indexes, which have 8 and 12 bytes.
     private const int PageBytes = 4080;

@@ -14,7 +14,7 @@ namespace FastLog.Storage.Segments;
 /// </param>
 /// <param name="AbortsChecksum">The checksum of that segment's transaction index.</param>
 /// <param name="MaxTimestampMs">The largest timestamp in that segment.</param>
-internal readonly record struct IndexMark(long Offset, long SegmentOffset, long AbortsChecksum, long MaxTimestampMs)
+public readonly record struct IndexMark(long Offset, long SegmentOffset, long AbortsChecksum, long MaxTimestampMs)
 {
     private const string Suffix = ".indexed";
 

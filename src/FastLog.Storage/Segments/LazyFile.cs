@@ -7,7 +7,7 @@ namespace FastLog.Storage;
 /// One file of a segment, opened when it is first touched and closed when <see cref="OpenSegmentFiles"/> asks for it.
 /// Whoever touches it holds a reference to its <see cref="SegmentFile"/>, which keeps it open meanwhile.
 /// </summary>
-internal sealed class LazyFile(SegmentFile owner, string suffix) : IFile
+public sealed class LazyFile(SegmentFile owner, string suffix) : IFile
 {
     private readonly Lock _syncing = new();
     private IFile? _file;

@@ -8,7 +8,7 @@ namespace FastLog.Storage;
 /// object over the same files, so whoever still holds the old one never mixes old positions with new bytes.
 /// Whoever touches <see cref="Log"/>'s file or an index holds a reference to <see cref="Log"/> meanwhile.
 /// </summary>
-internal sealed class LogSegment
+public sealed class LogSegment
 {
     private const int DamagesMax = 100;
 

@@ -6,7 +6,7 @@ namespace FastLog.Storage;
 /// The .index file: now and then the last offset of an append and where that append starts. The floor of an offset
 /// therefore never lies behind its batch. Entries rise strictly in both fields.
 /// </summary>
-internal sealed class OffsetIndex(IFile file, IndexCache cache, long baseOffset)
+public sealed class OffsetIndex(IFile file, IndexCache cache, long baseOffset)
     : EntryFile(file, cache, EntrySizeBytes)
 {
     public const int EntrySizeBytes = 8;

@@ -11,7 +11,7 @@ namespace FastLog.Storage;
 /// <param name="filesMax">The bound.</param>
 /// <param name="onCrowded">Told when unsynced files keep the bound exceeded. Must not block.</param>
 /// <param name="onSyncFailed">Told of a failed sync, whatever locks the caller of a method here holds.</param>
-internal sealed class OpenSegmentFiles(int filesMax, Action onCrowded, Action<DiskException> onSyncFailed)
+public sealed class OpenSegmentFiles(int filesMax, Action onCrowded, Action<DiskException> onSyncFailed)
 {
     // Each costs a sync, which somebody waits for.
     private const int SyncedAtOnceMax = 16;

@@ -9,7 +9,7 @@ namespace FastLog.Storage.Segments;
 /// <para>It only prepares a read, so it reports no failure: the read meets that again. It holds a reference to the
 /// segment's file until it has run.</para>
 /// </summary>
-internal sealed class PageLoad
+public sealed class PageLoad
 {
     private static readonly TimeSpan RetryTime = TimeSpan.FromMilliseconds(250);
 

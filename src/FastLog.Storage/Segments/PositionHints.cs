@@ -5,7 +5,7 @@ namespace FastLog.Storage;
 /// and of the places where readers stopped. A reader that goes on where it stopped never searches. Entries are single
 /// words, so readers and the writer need no lock; offsets and positions are relative to one segment.
 /// </summary>
-internal sealed class PositionHints
+public sealed class PositionHints
 {
     private const int SlotBits = 6;
 

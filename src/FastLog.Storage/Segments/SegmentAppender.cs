@@ -11,7 +11,7 @@ namespace FastLog.Storage;
 /// <para>Concurrency: one writer at a time, which for an open log is whoever holds the log's lock. Syncs may run beside
 /// the writer. Every caller holds a reference to the segment's <see cref="SegmentFile"/>.</para>
 /// </summary>
-internal sealed class SegmentAppender(LogSegment segment, GatheringFile file)
+public sealed class SegmentAppender(LogSegment segment, GatheringFile file)
 {
     // The kernel keeps a run of pages (a folio) that reaches over the end of a range; none reaches over such a step.
     private const int UncacheStepBytes = 4 * 1024 * 1024;

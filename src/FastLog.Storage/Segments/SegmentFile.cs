@@ -57,7 +57,7 @@ public sealed class SegmentFile : IDisposable
     internal long UncachedEnd => _records.UncachedEnd;
 
     /// <summary>The threads that may wait for these files.</summary>
-    internal DiskExecutor Disk => _store.Resources.Disk;
+    public DiskExecutor Disk => _store.Resources.Disk;
 
     internal OffsetIndex Index { get; }
 

@@ -9,7 +9,7 @@ namespace FastLog.Storage;
 /// cannot show what a compacted log lacks, and nothing else vouches for such an index. The file may lack the newest
 /// segments, and is deleted before an older one changes. Used under the log's shape lock.
 /// </summary>
-internal sealed class SegmentList(SegmentStore store)
+public sealed class SegmentList(SegmentStore store)
 {
     public const string Name = "segments-checkpoint";
 

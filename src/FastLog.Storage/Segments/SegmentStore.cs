@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Storage;
 
 /// <summary>Makes, finds and removes the files of one log's segments; knows names, not contents.</summary>
-internal sealed class SegmentStore(DirectoryResources resources, string directory)
+public sealed class SegmentStore(DirectoryResources resources, string directory)
 {
     private volatile string _directory = directory;
 

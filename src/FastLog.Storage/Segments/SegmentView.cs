@@ -1,7 +1,7 @@
 namespace FastLog.Storage;
 
 /// <summary>A segment at one moment, with what its log knows that its batches can be held against.</summary>
-internal readonly struct SegmentView
+public readonly struct SegmentView
 {
     public SegmentView(LogSegment segment, bool isSealed, LeaderEpochCache epochs, bool hasOtherCopies, long nowMs)
     {

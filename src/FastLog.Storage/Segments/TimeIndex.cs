@@ -6,7 +6,7 @@ namespace FastLog.Storage;
 /// The .timeindex file: the largest timestamp so far and the last offset of the batch that brought it. Timestamps rise
 /// strictly; the last entry of a closed segment holds the segment's largest timestamp.
 /// </summary>
-internal sealed class TimeIndex(IFile file, IndexCache cache, long baseOffset)
+public sealed class TimeIndex(IFile file, IndexCache cache, long baseOffset)
     : EntryFile(file, cache, EntrySizeBytes)
 {
     public const int EntrySizeBytes = 12;

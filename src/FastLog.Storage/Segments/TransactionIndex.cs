@@ -9,7 +9,7 @@ namespace FastLog.Storage;
 /// entry and opened at first use. An entry that a full disk has no room for waits in memory: to read_committed consumers
 /// a missing one shows what was aborted. Safe for one writer and many readers; they hold the segment's file.
 /// </summary>
-internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : IDisposable
+public sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : IDisposable
 {
     private const int EntriesPerRead = 120;
 

@@ -7,7 +7,7 @@ namespace FastLog.Storage;
 /// </summary>
 /// <param name="createdMs">When the segment was made or opened.</param>
 /// <param name="soundFrom">What lies at or beyond it was appended or checked since.</param>
-internal sealed class VerifiedBytes(long createdMs, int soundFrom)
+public sealed class VerifiedBytes(long createdMs, int soundFrom)
 {
     public const int TrustMs = 10_000;
 

@@ -15,7 +15,7 @@ public readonly record struct AbortedTransaction(long ProducerId, long FirstOffs
 /// The first offset of the oldest transaction still open when the marker was appended, the one after the marker if none
 /// was: no later entry has a first offset below it.
 /// </param>
-internal readonly record struct AbortedTransactionEntry(
+public readonly record struct AbortedTransactionEntry(
     long ProducerId, long FirstOffset, long LastOffset, long LastStableOffset)
 {
     public const int SizeBytes = 34;

@@ -6,7 +6,7 @@ namespace FastLog.Storage;
 /// <summary>What a control batch says that ends a transaction.</summary>
 /// <param name="IsAbort">Abort or commit.</param>
 /// <param name="CoordinatorEpoch">Leader epoch of the transaction coordinator that wrote it.</param>
-internal readonly record struct EndMarker(bool IsAbort, int CoordinatorEpoch)
+public readonly record struct EndMarker(bool IsAbort, int CoordinatorEpoch)
 {
     // A marker is a batch of one tiny record; what is needed of it lies within these bytes after the header.
     private const int RecordBytesMax = 128;

@@ -5,7 +5,7 @@ namespace FastLog.Storage;
 /// the log but not below the high watermark. Pure. Changed under the log's lock; <see cref="IsEmpty"/> may be read
 /// without.
 /// </summary>
-internal sealed class UndecidedTransactions
+public sealed class UndecidedTransactions
 {
     private readonly SortedSet<long> _open = [];
     private readonly Queue<(long FirstOffset, long MarkerOffset)> _ended = new();

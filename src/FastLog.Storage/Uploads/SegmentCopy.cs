@@ -62,7 +62,7 @@ public sealed class SegmentCopy : IDisposable
     }
 
     /// <summary>What <see cref="Next"/> needs from a disk that commits share; null for nothing.</summary>
-    internal PageLoad? FindLoad(int bytesMax)
+    public PageLoad? FindLoad(int bytesMax)
     {
         lock (_lock)
         {

@@ -105,8 +105,8 @@ public sealed record LogConfig
     internal long RollMs => IsCompacted ? Math.Min(SegmentMs, MaxCompactionLagMs) : SegmentMs;
 
     /// <summary>Whether max.compaction.lag.ms promises by when old values are gone.</summary>
-    internal bool HasCompactionDeadline => IsCompacted && MaxCompactionLagMs < long.MaxValue;
+    public bool HasCompactionDeadline => IsCompacted && MaxCompactionLagMs < long.MaxValue;
 
     /// <summary>What is written counts as durable only once it was synced.</summary>
-    internal bool SyncsBeforeAck => FlushMessages == 1;
+    public bool SyncsBeforeAck => FlushMessages == 1;
 }

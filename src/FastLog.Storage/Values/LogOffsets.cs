@@ -9,7 +9,7 @@ namespace FastLog.Storage;
 /// <para>Concurrency: whoever moves an offset holds the log's lock. Readers take none. Two offsets that are read one
 /// after the other may be of before and after a move, so whoever relies on their order holds the lock too.</para>
 /// </summary>
-internal sealed class LogOffsets
+public sealed class LogOffsets
 {
     private long _logStartOffset;
     private long _recoveryPoint;

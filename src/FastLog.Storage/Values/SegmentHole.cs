@@ -5,4 +5,4 @@ namespace FastLog.Storage;
 /// <param name="Position">Where the sound batch before it ends.</param>
 /// <param name="EndPosition">Where the next sound batch begins, or the file ends.</param>
 /// <param name="HasRemains">Whether anything but placeholders lies there.</param>
-internal readonly record struct SegmentHole(DamagedRange Range, int Position, int EndPosition, bool HasRemains);
+public readonly record struct SegmentHole(DamagedRange Range, int Position, int EndPosition, bool HasRemains);

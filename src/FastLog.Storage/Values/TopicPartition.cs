@@ -6,7 +6,7 @@ namespace FastLog.Storage;
 /// <summary>The name of a partition, which is also the name of its directory: <c>topic-partition</c>.</summary>
 public readonly record struct TopicPartition(string Topic, int Partition)
 {
-    internal bool IsMetadata => Topic == "__cluster_metadata";
+    public bool IsMetadata => Topic == "__cluster_metadata";
 
     /// <summary>Reads a directory's name; false for anything but <c>topic-number</c>.</summary>
     public static bool TryParse(string name, out TopicPartition partition)

@@ -28,10 +28,10 @@ public sealed class SegmentUpload(PartitionLog log, SegmentRange range, int chun
     private delegate Task<ReadOnlyMemory<byte>> ReadPart();
 
     /// <summary>Hears of each part. A wait for the quota is wanted, so it does not count.</summary>
-    internal QueueProgress? Progress { get; init; }
+    public QueueProgress? Progress { get; init; }
 
     /// <summary>How much of the range is done. Each of the two passes counts for half.</summary>
-    internal long DoneBytes => ((long)_position + _sentBytes) / 2;
+    public long DoneBytes => ((long)_position + _sentBytes) / 2;
 
     /// <summary>Stores the batches and their indexes.</summary>
     /// <param name="store">The store.</param>

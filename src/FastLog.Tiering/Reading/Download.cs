@@ -11,7 +11,7 @@ public interface IDownloadWaiter
 }
 
 /// <summary>What is downloaded at once: a chunk of a segment, or without one the segment's indexes.</summary>
-internal readonly record struct Piece(ObjectNames Names, RemoteSegment Segment, Chunk? Chunk = null)
+public readonly record struct Piece(ObjectNames Names, RemoteSegment Segment, Chunk? Chunk = null)
 {
     public (Guid SegmentId, int Position) Key => (Segment.Id, Chunk?.Position ?? -1);
 

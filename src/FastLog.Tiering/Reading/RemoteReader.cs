@@ -28,7 +28,7 @@ public sealed class RemoteReader(
     private readonly TokenBucket _quota = new(fillMs: 1000);
 
     /// <inheritdoc cref="DownloadCache.Damaged"/>
-    internal event Action<Piece>? Damaged
+    public event Action<Piece>? Damaged
     {
         add => _cache.Damaged += value;
         remove => _cache.Damaged -= value;

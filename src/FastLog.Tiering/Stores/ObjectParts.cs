@@ -7,7 +7,7 @@ namespace FastLog.Tiering.Stores;
 /// The bytes of one upload. What sends them may outlive a put that has failed, so the put disposes this: from then on
 /// its caller is not asked for another part.
 /// </summary>
-internal sealed class ObjectParts(long sizeInBytes, uint crc, Func<Task<ReadOnlyMemory<byte>>> nextPartAsync)
+public sealed class ObjectParts(long sizeInBytes, uint crc, Func<Task<ReadOnlyMemory<byte>>> nextPartAsync)
     : IAsyncDisposable
 {
     public const string Changed = "the bytes changed on their way to the store";

@@ -19,7 +19,7 @@ public static class ObjectStores
         config.Url is null ? null : Open(StoreUrl.Parse(config.Url), config.S3, config.Azure, files, holdsHistory);
 
     /// <summary>Opens any store with the logins of tiered storage.</summary>
-    internal static IObjectStore Open(
+    public static IObjectStore Open(
         StoreUrl url, S3Config s3, AzureConfig azure, IFileSystem files, Func<bool>? holdsHistory) => url switch
         {
             StoreUrl.Folder folder => new DirectoryStore(folder.Root, files, holdsHistory),

@@ -9,7 +9,7 @@ namespace FastLog.Tiering.Stores;
 /// and that thread serves producers and consumers too: it must not copy or decrypt a download. Bytes that move
 /// count as progress of the request, so a slow link is not taken for a stalled one.
 /// </summary>
-internal sealed class PoolSocketStream(Socket socket) : NetworkStream(socket, ownsSocket: true)
+public sealed class PoolSocketStream(Socket socket) : NetworkStream(socket, ownsSocket: true)
 {
     // The thread that watches the socket finishes a send that had to wait.
     private const int SendBytesMax = 256 * 1024;

@@ -2,7 +2,7 @@ namespace FastLog.Tiering.Stores;
 
 /// <summary>Passes a server's Retry-After to the current attempt. It sits below the SDKs, whose exceptions lack it.
 /// </summary>
-internal sealed class RetryAfterHandler(HttpMessageHandler transport) : DelegatingHandler(transport)
+public sealed class RetryAfterHandler(HttpMessageHandler transport) : DelegatingHandler(transport)
 {
     protected override async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, CancellationToken cancellationToken)

@@ -3,7 +3,7 @@ namespace FastLog.Tiering.Stores;
 /// <summary>A <see cref="WatchedStore"/> for commands. They have no next round, so they wait longer.</summary>
 /// <param name="store">The store; it stays its owner's to dispose.</param>
 /// <param name="firstPause">How long it waits after a first failure; later pauses are longer.</param>
-public sealed class RetryingStore(IObjectStore store, TimeSpan firstPause) : IObjectStore
+internal sealed class RetryingStore(IObjectStore store, TimeSpan firstPause) : IObjectStore
 {
     private const int StallMsMax = 60_000;
 

@@ -4,7 +4,7 @@ namespace FastLog.Tiering.Stores;
 /// One attempt of a <see cref="StoreCall"/>, which is cancelled when it makes no progress. It flows with the execution
 /// context, because progress shows at a socket below an SDK, where no parameter reaches. Thread-safe.
 /// </summary>
-internal sealed class StoreAttempt(StoreCall call, TimeProvider time) : IDisposable
+public sealed class StoreAttempt(StoreCall call, TimeProvider time) : IDisposable
 {
     private static readonly AsyncLocal<StoreAttempt?> Current = new();
 

@@ -8,7 +8,7 @@ namespace FastLog.Tiering.Stores;
 /// <param name="firstPause">See <see cref="StoreRetries"/>.</param>
 /// <param name="time">The clock.</param>
 /// <param name="beforeRetryAsync">Awaited after each pause. What it throws ends the retries.</param>
-internal sealed class StoreCall(int stallMsMax, TimeSpan firstPause, TimeProvider time, Func<Task> beforeRetryAsync)
+public sealed class StoreCall(int stallMsMax, TimeSpan firstPause, TimeProvider time, Func<Task> beforeRetryAsync)
 {
     private volatile bool _hasFinishedStep;
 

@@ -2,7 +2,7 @@ namespace FastLog.Tiering.Stores;
 
 /// <summary>What a store knows about a failure. Callers see a plain <see cref="IOException"/>, whose code carries it.
 /// </summary>
-internal static class StoreFailure
+public static class StoreFailure
 {
     // From the range of HRESULTs that is left to applications.
     private const int BusyCode = unchecked((int)0xA0000001);

@@ -4,7 +4,7 @@ namespace FastLog.Tiering.Stores;
 /// <param name="firstPause">The pause after the first failure.</param>
 /// <param name="askedMsMax">The longest pause that a server gets. Health hears only of calls that have failed.</param>
 /// <param name="isMidway">Whether its call has finished earlier steps, which a failure would waste.</param>
-internal sealed class StoreRetries(TimeSpan firstPause, int askedMsMax, bool isMidway)
+public sealed class StoreRetries(TimeSpan firstPause, int askedMsMax, bool isMidway)
 {
     public const int AttemptsMax = 7;
     public const int MidwayAttemptsMax = 40;

@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace FastLog.Tiering.Stores;
 
 /// <summary>The calls that take a cloud store many requests.</summary>
-internal static class StoreSteps
+public static class StoreSteps
 {
     private const int DeletesAtOnce = 16;
 

@@ -41,7 +41,7 @@ public sealed class WatchedStore(IObjectStore store, int stallMsMax, TimeProvide
     public long DownloadedBytes => Volatile.Read(ref _downloadedBytes);
 
     /// <summary>The pause before a request's first retry.</summary>
-    internal TimeSpan FirstPause { get; init; } = TimeSpan.FromMilliseconds(StoreRetries.FirstPauseMs);
+    public TimeSpan FirstPause { get; init; } = TimeSpan.FromMilliseconds(StoreRetries.FirstPauseMs);
 
     /// <summary>How many requests of a kind were begun, retries included.</summary>
     public long RequestsCountOf(StoreRequest kind) => Volatile.Read(ref _requestsCounts[(int)kind]);

@@ -15,7 +15,7 @@ internal sealed class CompiledProject
         Files = [.. Repository.Files(folder, "*.cs").Select(path => new SourceFile(path))];
         _filesOfType = Files.SelectMany(file => file.Types, (file, type) => (file, type))
             .ToLookup(one => one.type, one => one.file);
-        Uses = [.. CompiledUses(all).Concat(ConstantUses(all)).Distinct()];
+        Uses = [.. CompiledUses(all).Concat(ConstantUses()).Distinct()];
     }
 
     public string Folder { get; }
@@ -27,9 +27,6 @@ internal sealed class CompiledProject
     public IReadOnlyList<Use> Uses { get; }
 
     public IReadOnlyList<SourceFile> Files { get; }
-
-    /// <summary>The assemblies that may see this one's internals.</summary>
-    public IEnumerable<string> Friends => FriendsOf(Module);
 
     /// <summary>The file of a method's code. All else of a partial type counts to its shortest file name.</summary>
     public SourceFile? FileOf(IMemberDefinition member)
@@ -51,11 +48,6 @@ internal sealed class CompiledProject
     // The compiler puts a file's name and hash before a type that is local to it.
     private static string NameOf(TypeDefinition type) => Regex.Replace(type.FullName, @"<\w+>F[0-9A-F]+__|`.*", "");
 
-    private static IEnumerable<string> FriendsOf(ModuleDefinition module) =>
-        from attribute in module.Assembly.CustomAttributes
-        where attribute.AttributeType.Name == "InternalsVisibleToAttribute"
-        select (string)attribute.ConstructorArguments[0].Value;
-
     private IEnumerable<Use> CompiledUses(IReadOnlyCollection<ModuleDefinition> all)
     {
         var ours = all.Select(module => module.Assembly.Name.Name).Append(Module.Name).ToHashSet();
@@ -73,11 +65,10 @@ internal sealed class CompiledProject
     }
 
     // The compiler copies the value of a constant or of an enum's member, and leaves no reference.
-    private IEnumerable<Use> ConstantUses(IReadOnlyCollection<ModuleDefinition> all)
+    private IEnumerable<Use> ConstantUses()
     {
         var types = Module.Types.ToLookup(NameOf);
-        var constants = all.Where(module => FriendsOf(module).Contains(Module.Assembly.Name.Name)).Prepend(Module)
-            .SelectMany(module => module.GetTypes().Where(type => !type.IsNestedPrivate))
+        var constants = Module.GetTypes().Where(type => !type.IsNestedPrivate)
             .SelectMany(type => type.Fields.Where(field => field.IsLiteral && !field.IsPrivate))
             .ToLookup(field => $"{field.DeclaringType.Name}.{field.Name}");
         return

@@ -1,10 +1,11 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 
 namespace FastLog.Packages.Tests.Released;
 
-/// <summary>Describes all that a program can depend on in a package, one member a line.</summary>
+/// <summary>Describes all that a program can depend on in some packages, one member a line.</summary>
 internal static class PublicMembers
 {
     private const string Indent = "  ";
@@ -12,11 +13,27 @@ internal static class PublicMembers
     private const BindingFlags Everything = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance
         | BindingFlags.Static | BindingFlags.FlattenHierarchy;
 
-    /// <summary>Each type that the package has or forwards, followed by its indented members.</summary>
-    public static IEnumerable<string> Of(Assembly package) => package.GetExportedTypes()
-        .Concat(package.GetForwardedTypes().Where(type => type.IsVisible))
-        .OrderBy(type => type.FullName, StringComparer.Ordinal)
-        .SelectMany(Of);
+    /// <summary>The packages' types, and those of inner packages that they expose, each with its indented members.
+    /// </summary>
+    public static IEnumerable<string> Of(IEnumerable<Assembly> packages)
+    {
+        HashSet<Type> found = [];
+        var waiting = new Queue<Type>(packages.SelectMany(package => package.GetExportedTypes()));
+        while (waiting.TryDequeue(out var type))
+        {
+            if (type.HasElementType || type.IsConstructedGenericType)
+            {
+                waiting.Enqueue(type.GetElementType() ?? type.GetGenericTypeDefinition());
+                Array.ForEach(type.GenericTypeArguments, waiting.Enqueue);
+            }
+            else if (type is { IsVisible: true, IsGenericParameter: false } && IsOurs(type) && found.Add(type))
+            {
+                ExposedBy(type).ToList().ForEach(waiting.Enqueue);
+            }
+        }
+
+        return found.OrderBy(type => type.FullName, StringComparer.Ordinal).SelectMany(Of);
+    }
 
     /// <summary>Pairs each line with its type. The type's own line has an empty member.</summary>
     public static IEnumerable<(string Type, string Member)> Parse(IEnumerable<string> lines)
@@ -30,13 +47,31 @@ internal static class PublicMembers
         }
     }
 
+    private static bool IsOurs(Type type) => type.Assembly.FullName!.StartsWith("FastLog.", StringComparison.Ordinal);
+
+    private static IEnumerable<Type> ExposedBy(Type type) => type.GetMembers().Where(IsForUsers)
+        .SelectMany(member => member switch
+        {
+            MethodBase method => method.GetParameters().Select(one => one.ParameterType)
+                .Append((method as MethodInfo)?.ReturnType),
+            FieldInfo field => [field.FieldType],
+            _ => [member as Type],
+        })
+        .Append(type.BaseType).OfType<Type>();
+
+    // What is public only for our other projects is hidden from editors.
+    private static bool IsForUsers(MemberInfo member) => !member.DeclaringType!.GetProperties()
+        .Where(property => property.GetMethod == member || property.SetMethod == member)
+        .Append(member)
+        .Any(one => one.GetCustomAttribute<EditorBrowsableAttribute>()?.State == EditorBrowsableState.Never);
+
     private static IEnumerable<string> Of(Type type)
     {
         var bases = type.GetInterfaces().Except(type.BaseType?.GetInterfaces() ?? []).Append(type.BaseType)
             .OfType<Type>().Except([typeof(object), typeof(ValueType), typeof(Enum)]).Where(one => one.IsVisible);
         return type.GetMembers(Everything)
             .Where(member => member.DeclaringType!.Assembly == type.Assembly && !member.Name.Contains('<'))
-            .Select(Describe).OfType<string>()
+            .Where(IsForUsers).Select(Describe).OfType<string>()
             .Concat(bases.Select(one => $": {Name(one, type)}"))
             .Distinct().Order(StringComparer.Ordinal)
             .Select(line => Indent + line.ReplaceLineEndings("\\n").TrimEnd())

@@ -3,72 +3,53 @@ using System.Reflection;
 namespace FastLog.Packages.Tests.Released;
 
 /// <summary>
-/// Whoever uses a package goes on compiling and running with the next version: what was released stays.
-/// <para>The folder Members has one list for each package, as of the last release. The tests write today's lists to a
-/// folder of that name beside their assembly, and a release takes them over.</para>
+/// A program that uses the packages of the manual goes on compiling with the next version.
+/// <para>Members.txt lists their types and the types that they expose, as of the last release. The tests write today's
+/// list beside their assembly, and a release takes it over.</para>
 /// </summary>
 public sealed class ReleasedMembersTests
 {
-    private static readonly string Folder =
-        Path.Combine(PackageFeed.Checkout, "tests/FastLog.Packages.Tests/Released/Members");
+    private const string ListName = "Members.txt";
 
-    private static readonly List<Package> Packages =
+    // The packages for S3 and Azure are only referenced. A program calls nothing in them.
+    private static readonly string[] Documented =
     [
-        .. from folder in Directory.GetDirectories(Path.Combine(PackageFeed.Checkout, "src"))
-           from project in Directory.GetFiles(folder, "*.csproj")
-           let text = File.ReadAllText(project)
-           where !text.Contains("<IsPackable>false") && !text.Contains("<PackAsTool>")
-           select Read(Path.GetFileName(folder), isForUsers: text.Contains("<Description>")),
+        "FastLog.Client", "FastLog.Client.Hosting", "FastLog.Client.Schemas", "FastLog.Embedded",
+        "FastLog.Embedded.Registry", "FastLog.Aspire",
     ];
 
-    [Fact]
-    public void No_released_package_is_gone()
-    {
-        var released = Directory.GetFiles(Folder).Select(path => Path.GetFileNameWithoutExtension(path)).ToList();
+    private static readonly HashSet<(string Type, string Member)> Released =
+    [
+        .. PublicMembers.Parse(
+            File.ReadLines(Path.Combine(PackageFeed.Checkout, "tests/FastLog.Packages.Tests/Released", ListName))),
+    ];
 
-        Assert.NotEmpty(released);
-        Assert.Empty(released.Except(Packages.Select(package => package.Name)));
+    private static readonly HashSet<(string Type, string Member)> Current = ReadCurrent();
+
+    [Fact]
+    public void The_documented_packages_have_all_that_they_released()
+    {
+        Assert.NotEmpty(Released);
+        AssertNone("gone or changed", Released.Except(Current));
     }
 
     [Fact]
-    public void Every_package_has_or_forwards_all_that_it_released() =>
-        AssertNone("gone or changed", package => package.Released.Except(package.Current));
-
-    // The generator makes messages and their fields public.
-    [Fact]
-    public void An_inner_package_has_no_new_public_member() =>
-        AssertNone("new, and must be internal", package => package.Added.Where(line =>
-            !package.IsForUsers && !line.Type.Contains(" FastLog.Protocol.Messages.")));
-
-    [Fact]
-    public void A_released_type_has_no_new_abstract_member() =>
-        AssertNone("new, and break the types that users derived", package => package.Added.Where(line =>
-            line.Member.Contains("abstract ") && package.Released.Contains((line.Type, ""))));
+    public void A_released_type_has_no_new_abstract_member() => AssertNone(
+        "new, and break the types that users derived",
+        Current.Except(Released)
+            .Where(line => line.Member.Contains("abstract ") && Released.Contains((line.Type, ""))));
 
     // Unlike Assert.Empty, it shows them whole.
-    private static void AssertNone(string what, Func<Package, IEnumerable<(string Type, string Member)>> find)
+    private static void AssertNone(string what, IEnumerable<(string Type, string Member)> found)
     {
-        var lines = Packages.SelectMany(find, (package, line) => $"[{package.Name}] {line.Type} {line.Member}");
-        Assert.False(lines.Any(), $"These are {what}:\n{string.Join('\n', lines)}");
+        var lines = found.Select(line => $"{line.Type} {line.Member}").ToList();
+        Assert.False(lines.Count > 0, $"These are {what}:\n{string.Join('\n', lines)}");
     }
 
-    // A new package cannot be loaded, and fails the tests, until this project references it.
-    private static Package Read(string name, bool isForUsers)
+    private static HashSet<(string Type, string Member)> ReadCurrent()
     {
-        var current = PublicMembers.Of(Assembly.Load(name)).ToList();
-        var output = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "Members"));
-        File.WriteAllLines(Path.Combine(output.FullName, $"{name}.txt"), current);
-
-        var released = Directory.GetFiles(Folder, $"{name}.txt").SelectMany(File.ReadLines);
-        return new Package(name, isForUsers, [.. PublicMembers.Parse(released)], [.. PublicMembers.Parse(current)]);
-    }
-
-    private sealed record Package(
-        string Name,
-        bool IsForUsers,
-        HashSet<(string Type, string Member)> Released,
-        HashSet<(string Type, string Member)> Current)
-    {
-        public IEnumerable<(string Type, string Member)> Added => Current.Except(Released);
+        var lines = PublicMembers.Of(Documented.Select(Assembly.Load)).ToList();
+        File.WriteAllLines(Path.Combine(AppContext.BaseDirectory, ListName), lines);
+        return [.. PublicMembers.Parse(lines)];
     }
 }

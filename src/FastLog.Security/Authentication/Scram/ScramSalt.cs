@@ -4,7 +4,7 @@ namespace FastLog.Security.Authentication.Scram;
 
 /// <summary>Draws the salts of passwords. They are letters and digits, as Kafka's are, because some clients keep a salt
 /// in a string and cannot log in with other bytes.</summary>
-internal static class ScramSalt
+public static class ScramSalt
 {
     // More than 128 bits.
     private const int Length = 26;

@@ -7,7 +7,7 @@ namespace FastLog.Security.Authentication.Scram;
 /// <param name="mechanism">Which one.</param>
 /// <param name="nonce">Made up for this login alone; no commas.</param>
 /// <param name="users">Knows the users.</param>
-public sealed class ScramServer(ScramMechanism mechanism, string nonce, IScramUsers users) : ISaslServer
+internal sealed class ScramServer(ScramMechanism mechanism, string nonce, IScramUsers users) : ISaslServer
 {
     private ClientFirstMessage? _first;
     private ScramUser? _user;

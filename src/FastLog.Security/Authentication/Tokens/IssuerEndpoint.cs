@@ -4,7 +4,7 @@ using FastLog.Security.Tls;
 namespace FastLog.Security.Authentication.Tokens;
 
 /// <summary>Asks the issuer of tokens over HTTP: brokers for its keys, clients for a token.</summary>
-internal static class IssuerEndpoint
+public static class IssuerEndpoint
 {
     /// <summary>The largest answer.</summary>
     public const int BytesMax = 1024 * 1024;

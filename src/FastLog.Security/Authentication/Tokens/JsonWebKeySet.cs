@@ -41,7 +41,7 @@ public sealed class JsonWebKeySet
     internal bool Knows(string keyId) => _keys.Exists(key => key.Kid == keyId);
 
     /// <summary>The keys that may have signed a token. The key decides on the algorithm, not the token.</summary>
-    internal IEnumerable<SecurityKey> For(TokenClaims token) => _keys.Where(key =>
+    public IEnumerable<SecurityKey> For(TokenClaims token) => _keys.Where(key =>
         (token.KeyId is null || key.Kid == token.KeyId) && AlgorithmsOf(key).Contains(token.Algorithm));
 
     private static JsonWebKey? Read(JsonElement json)

@@ -24,7 +24,7 @@ public sealed record KeySetOptions
     public long RetryMsMax { get; init; } = 10_000;
 
     /// <summary>The address without a password or a query, for messages.</summary>
-    internal string ShownUrl =>
+    public string ShownUrl =>
         Url.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped);
 }
 
@@ -65,11 +65,11 @@ public sealed class KeySetSource : IAsyncDisposable
     public Task FirstAttempt { get; }
 
     /// <summary>Why there are no keys; null when there are some.</summary>
-    internal string? Problem =>
+    public string? Problem =>
         Current.Count > 0 ? null : $"cannot load the issuer's keys from {_options.ShownUrl}: {_failure}";
 
     /// <summary>Why the keys may be out of date; null unless there are some and fetches keep failing.</summary>
-    internal string? Staleness => _keepsFailing && Current.Count > 0
+    public string? Staleness => _keepsFailing && Current.Count > 0
         ? $"cannot refresh the issuer's keys from {_options.ShownUrl}: {_failure}"
         : null;
 
@@ -88,7 +88,7 @@ public sealed class KeySetSource : IAsyncDisposable
     /// <summary>Completes when <see cref="Current"/> can judge a token: at once if its key is known, and otherwise
     /// after one more fetch (OpenID Connect Core, 10.1.1). Clients give up when a login is refused, so a token waits
     /// for a fetch that is not yet allowed.</summary>
-    internal async Task RefreshForAsync(string token)
+    public async Task RefreshForAsync(string token)
     {
         if (TokenValidation.HasUnknownKey(token, Current))
         {

@@ -4,7 +4,7 @@ namespace FastLog.Security.Authentication.Tokens;
 
 /// <summary>OAUTHBEARER (RFC 7628): the client shows a token that somebody signed.</summary>
 /// <param name="check">Says whose token it is, or what is wrong with it.</param>
-public sealed class OAuthBearerServer(Func<string, SaslStep> check) : ISaslServer
+internal sealed class OAuthBearerServer(Func<string, SaslStep> check) : ISaslServer
 {
     private const char Separator = '\u0001';
     private const string Scheme = "Bearer ";
@@ -66,7 +66,7 @@ public sealed class OAuthBearerServer(Func<string, SaslStep> check) : ISaslServe
 }
 
 /// <summary>OAUTHBEARER from the client's side.</summary>
-public sealed class OAuthBearerClient(string token) : ISaslClient
+internal sealed class OAuthBearerClient(string token) : ISaslClient
 {
     /// <summary>What is sent beside the token (KIP-342).</summary>
     internal IEnumerable<KeyValuePair<string, string>> Extensions { get; init; } = [];

@@ -5,7 +5,7 @@ namespace FastLog.Security.Authentication.Tokens;
 
 /// <summary>What a token says, not yet believed. Clients read it too, so it does without the library that checks
 /// tokens; and that library takes the last of two claims with one name, and a text for a time.</summary>
-internal sealed class TokenClaims(JsonElement header, JsonElement claims)
+public sealed class TokenClaims(JsonElement header, JsonElement claims)
 {
     // No claim may stand twice: two readers could believe different ones.
     private static readonly JsonDocumentOptions Strict = new() { AllowDuplicateProperties = false, MaxDepth = 16 };

@@ -47,13 +47,13 @@ public sealed record TokenRules
             : SaslStep.Done(new SaslIdentity(KafkaPrincipal.User(Subject(token)!), token.TimeMs("exp")));
     }
 
-    internal string? Subject(TokenClaims token) => token.Text(SubjectClaim);
+    public string? Subject(TokenClaims token) => token.Text(SubjectClaim);
 
     internal bool IsOfOtherIssuer(TokenClaims token) => Issuer is not null && token.Text("iss") != Issuer;
 
     /// <summary>Why a name is refused; null when it is not. It is never cleaned up, which would give two of the
     /// issuer's users one principal.</summary>
-    internal static string? CheckName(string? name, TokenClaims token)
+    public static string? CheckName(string? name, TokenClaims token)
     {
         return string.IsNullOrWhiteSpace(name) ? "the token names no user"
             : name != name.Trim() || name.Any(char.IsControl)
