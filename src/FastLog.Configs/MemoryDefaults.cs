@@ -34,7 +34,7 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
     // The runtime's code, the threads' stacks, codecs, the kernel's socket buffers, and pages on their way to the disk.
     private const long BesideHeapBytes = 112 * MiB;
 
-    // Below this, the buffers of sockets are kept small, and count as part of their connections.
+    // Below this, the smallest buffers of sockets matter too, and count as part of their connections.
     private const long RoomyBytes = 1024 * MiB;
 
     // What a connection holds beside the shares of TrafficShares: its objects and its smallest buffers.
@@ -75,13 +75,6 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
         ("log.flush.journal.bytes", 8),
     ];
 
-    // The same, below a roomy limit. The kernel would let the buffers of each socket grow to megabytes.
-    private static readonly (string Key, long Divisor)[] OfSockets =
-    [
-        ("socket.receive.buffer.bytes", 4 * KiB),
-        ("socket.send.buffer.bytes", 4 * KiB),
-    ];
-
     private readonly TrafficShares _traffic = TrafficShares.OfMemory(memoryBytes);
 
     /// <summary>The most that the garbage collector's heap may take.</summary>
@@ -104,7 +97,6 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
         var chosen = MachineKeysFor(config);
         Share(OfNode, memoryBytes);
         Share(OfDirectories, memoryBytes / config.LogDirs.Count);
-        Share(memoryBytes < RoomyBytes ? OfSockets : [], memoryBytes);
 
         // Whoever allows large batches wants requests that can hold one.
         Lower(chosen, RequestKey, Math.Max(memoryBytes / RequestDivisor, BatchBytesOf(config)) + RequestHeadBytes);
@@ -119,27 +111,33 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
         }
     }
 
-    /// <summary>Null unless a limit on the size of batches would not take effect, because this node has too little
-    /// memory for requests of that size. The largest integer promises nothing: it stands for no limit.</summary>
+    /// <summary>Null unless a limit on the size of batches would not take effect, because this node takes no
+    /// requests of that size. The largest integer promises nothing: it stands for no limit.</summary>
     /// <param name="config">The node's configuration.</param>
     /// <param name="key">A key of a topic or a broker; only the two that limit batches are judged.</param>
     /// <param name="value">Its new value.</param>
     public static string? WhyBatchesDoNotFit(BrokerConfig config, string key, string? value)
     {
-        if (key is not ("max.message.bytes" or "message.max.bytes") || !config.IsBroker || !IsChosen(config, RequestKey)
-            || !int.TryParse(value, CultureInfo.InvariantCulture, out var bytes) || bytes == int.MaxValue
-            || bytes <= config.SocketRequestBytesMax - RequestHeadBytes)
+        if (key is not ("max.message.bytes" or "message.max.bytes") || !config.IsBroker
+            || !int.TryParse(value, CultureInfo.InvariantCulture, out var bytes) || bytes == int.MaxValue)
         {
             return null;
         }
 
-        // No amount of memory raises the default above the usual one.
-        if (bytes > NumberOf(BrokerConfigDefinitions.Catalog[RequestKey].Default) - RequestHeadBytes)
+        // Many give both keys the same value, such as 100 MiB, and lose only the few bytes of the request's head.
+        if (bytes <= config.SocketRequestBytesMax - (IsChosen(config, RequestKey) ? RequestHeadBytes : 0))
+        {
+            return null;
+        }
+
+        // No amount of memory raises a value that is set, or the default above the usual one.
+        if (config.Values.IsSet(RequestKey) || bytes > NumberOf(BrokerConfigDefinitions.Catalog[RequestKey].Default))
         {
             return string.Create(
                 CultureInfo.InvariantCulture,
                 $"{key}={bytes} needs {RequestKey}={bytes + RequestHeadBytes} or more, but broker {config.NodeId} has "
-                + $"{config.SocketRequestBytesMax}. Restart the brokers with that value, and with the memory for it.");
+                + $"{config.SocketRequestBytesMax}. Restart the brokers with that value, and with about "
+                + $"{Math.Ceiling((double)bytes * RequestDivisor / MiB)} MiB of memory.");
         }
 
         return string.Create(
@@ -151,6 +149,9 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
 
     /// <summary>Whether it is the memory that limits connections, and not a key that somebody has set.</summary>
     public static bool LimitsConnections(BrokerConfig config) => IsChosen(config, ConnectionsKey);
+
+    /// <summary>Whether the memory is so small that the kernel's buffers of many sockets could fill it.</summary>
+    public static bool LimitsSockets(BrokerConfig config) => config.Values.OwnDefaults.ContainsKey(ConnectionsKey);
 
     /// <summary>The keys that get another default on this machine even without a limit, with that default.</summary>
     public Dictionary<string, string> MachineKeysFor(BrokerConfig config)

@@ -41,6 +41,9 @@ public readonly record struct TrafficShares(long QueuedBytes)
     /// <summary>The connections themselves.</summary>
     public long ConnectionsBytes => 2 * QueuedBytes;
 
+    /// <summary>The kernel's buffers of their sockets, which lie outside of the heap.</summary>
+    public long KernelBytes => 2 * QueuedBytes;
+
     /// <summary>The shares of a node with so much memory.</summary>
     public static TrafficShares OfMemory(long memoryBytes) => new(Math.Max(memoryBytes / 16, 1));
 }

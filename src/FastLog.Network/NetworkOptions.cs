@@ -73,6 +73,10 @@ public sealed record NetworkOptions
     /// <summary>The large buffers of all connections: half for receiving, and half for sending.</summary>
     public long BufferBytesMax { get; init; } = 1024L * 1024 * 1024;
 
+    /// <summary>What the kernel may hold for all sockets whose buffers have no fixed size; -1 leaves that to it.
+    /// </summary>
+    public long KernelBytesMax { get; init; } = -1;
+
     /// <summary>Throws <see cref="ArgumentOutOfRangeException"/> for values that nothing could work with.</summary>
     internal void Check()
     {

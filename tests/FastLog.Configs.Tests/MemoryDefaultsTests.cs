@@ -46,7 +46,7 @@ public sealed class MemoryDefaultsTests
 
         Assert.Equal((16 * MiB, 8_454_144), (config.QueuedRequestBytesMax, config.SocketRequestBytesMax));
         Assert.Equal((16 * MiB, 2 * MiB), (config.Cleaner.DedupeBufferBytes, (long)config.IndexCacheBytes));
-        Assert.Equal((512, 65_536), (config.ConnectionsMax, config.SocketReceiveBufferBytes));
+        Assert.Equal((512, true), (config.ConnectionsMax, MemoryDefaults.LimitsSockets(config)));
         Assert.Equal(
             new ConfigSynonym("max.connections", "512", ConfigSource.Default),
             Assert.Single(config.Values.SynonymsOf("max.connections")));
@@ -127,7 +127,10 @@ public sealed class MemoryDefaultsTests
     [InlineData(256, "", "20971520", "needs a memory limit of 640 MiB")]
     [InlineData(640, "", "20971520", null)]
     [InlineData(256, "", "200000000", "needs socket.request.max.bytes=200065536")]
-    [InlineData(8192, "", "200000000", null)]
+    [InlineData(8192, "", "200000000", "needs socket.request.max.bytes=200065536")]
+    [InlineData(8192, "", "104857600", null)]
+    [InlineData(8192, "socket.request.max.bytes=200065536", "200000000", null)]
+    [InlineData(256, "socket.request.max.bytes=10000000", "20971520", "needs socket.request.max.bytes=21037056")]
     [InlineData(256, "", "2147483647", null)]
     [InlineData(256, "socket.request.max.bytes=30000000", "20971520", null)]
     [InlineData(256, "message.max.bytes=20971520", "20971520", null)]

@@ -2,9 +2,9 @@
 
 Meanwhile a bystander writes small records, and now and then one of 1 MB. Each has to be acknowledged at the next
 offset, within five seconds; a flood that saturates the CPUs may delay it for a minute. FLOODS in the environment, a
-regular expression, picks floods by their names.
+regular expression, picks floods by their names. CGROUP names the broker's cgroup, which tells what its sockets hold.
 
-    flood.py HOST PORT TLS_PORT CERTIFICATE SECONDS BROKER_PID FOLLOWER_PID
+    flood.py HOST PORT TLS_PORT CERTIFICATE SECONDS BROKER_PID FOLLOWER_PID LIMIT_MIB
 """
 import asyncio
 import asyncio.sslproto
@@ -22,22 +22,24 @@ import sys
 import threading
 import time
 
-if len(sys.argv) != 8 or not all(sys.argv):
+if len(sys.argv) != 9 or not all(sys.argv):
     sys.exit(__doc__)
 HOST, CERTIFICATE = sys.argv[1], sys.argv[4]
-PORT, TLS_PORT, SECONDS, PID, FOLLOWER_PID = map(int, sys.argv[2:4] + sys.argv[5:])
+PORT, TLS_PORT, SECONDS, PID, FOLLOWER_PID, LIMIT_MIB = map(int, sys.argv[2:4] + sys.argv[5:])
 KIB, MIB = 1 << 10, 1 << 20
 ANSWER_SECONDS_MAX, BYSTANDER_SECONDS_MAX = 60, 5
 GZIP, ZSTD = 1, 4
+COORDINATOR_LOAD_IN_PROGRESS = 14
 CODECS = ("gzip", "snappy", "lz4", "zstd", "uncompressed")
 TLS = ssl.create_default_context(cafile=CERTIFICATE)
 # By default each TLS connection of this script would take 256 KiB.
 asyncio.sslproto.SSLProtocol.max_size = 16 * KIB
 
-# What its clients do, how many they are, which of them use TLS in turn, what happens beside them, and how long the
-# bystander may wait.
+# What its clients do, how many they are, which of them use TLS in turn, what happens beside them, how long the
+# bystander may wait, what must have happened for the flood to have tested anything, and what is done before it.
 Flood = collections.namedtuple(
-    "Flood", "runs count tls beside seconds_max", defaults=(400, (False,), None, BYSTANDER_SECONDS_MAX))
+    "Flood", "runs count tls beside seconds_max proof prepare",
+    defaults=(400, (False,), None, BYSTANDER_SECONDS_MAX, None, None))
 
 
 def crc_of_byte(crc):
@@ -216,7 +218,7 @@ class Bystander(threading.Thread):
     def __init__(self, caller, frames, offsets):
         super().__init__(daemon=True)
         self.caller, self.frames, self.offsets, self.stop = caller, frames, offsets, threading.Event()
-        self.longest, self.most_mib, self.failure = dict.fromkeys(frames, 0), 0, None
+        self.longest, self.most_mib, self.failure = dict.fromkeys(frames, 0), (0, 0), None
 
     def run(self):
         try:
@@ -225,7 +227,7 @@ class Bystander(threading.Thread):
                 if (answered := outcome(self.caller.ask(self.frames[size]))) != (0, offset):
                     self.failure = f"the record at {offset} got the error and offset {answered}"
                 self.longest[size] = max(self.longest[size], time.monotonic() - asked_at)
-                self.most_mib = max(self.most_mib, own_memory_mib())
+                self.most_mib = max(self.most_mib, (own_memory_mib(), sockets_mib()), key=sum)
                 if self.failure or self.stop.wait(0.1):
                     return
         except OSError as error:
@@ -294,6 +296,17 @@ def own_memory_mib():
         return next((int(line.split()[1]) // KIB for line in status if line.startswith("RssAnon")), 0)
 
 
+def sockets_mib():
+    """What the kernel holds for the broker's sockets; 0 without a cgroup."""
+    if not (group := os.environ.get("CGROUP")):
+        return 0
+    if os.path.exists(first_version := f"{group}/memory.kmem.tcp.usage_in_bytes"):
+        with open(first_version, encoding="ascii") as usage:
+            return int(usage.read()) // MIB
+    with open(f"{group}/memory.stat", encoding="ascii") as stat:
+        return next(int(line.split()[1]) // MIB for line in stat if line.startswith("sock "))
+
+
 async def run_flood(flood):
     counts, connections, tls = collections.Counter(), [], itertools.cycle(flood.tls)
     for at in range(0, flood.count, 500):
@@ -312,12 +325,46 @@ async def run_flood(flood):
 
 
 def create_topics(caller):
-    topics = {"probe": ([1], {}), "flood": ([1], {}), "stored": ([1], {}), "followed": ([1, 2], {})}
-    topics |= {codec: ([1], {"compression_type": codec}) for codec in CODECS}
+    topics = {"probe": ([1], {}), "flood": ([1], {}), "stored": ([1], {})}
+    # A batch may be larger in the topic's codec than it was sent.
+    topics |= {codec: ([1], {"compression_type": codec, "max_message_bytes": str(7 * MIB + KIB)}) for codec in CODECS}
     for name, (replicas, configs) in topics.items():
-        answer = caller.ask(create_topic(name, replicas, **configs))
-        if error := struct.unpack_from(">h", answer, 14 + len(name))[0]:
-            sys.exit(f"creating the topic {name} failed with the error {error}")
+        create(caller, name, replicas, **configs)
+
+
+def create(caller, name, replicas, **configs):
+    answer = caller.ask(create_topic(name, replicas, **configs))
+    if error := struct.unpack_from(">h", answer, 14 + len(name))[0]:
+        sys.exit(f"creating the topic {name} failed with the error {error}")
+
+
+def create_followed_topic(caller):
+    """Only now, because the follower takes over while a flood saturates the broker's CPUs."""
+    create(caller, "followed", [1, 2])
+    for _ in range(10 * ANSWER_SECONDS_MAX):
+        if outcome(caller.ask(produce("followed", [plain(10)])))[0] == 0:
+            return
+        time.sleep(0.1)
+    sys.exit("the broker does not lead the topic of the slow follower")
+
+
+def fill_client_state(caller):
+    """Commits offsets with long remarks for ever new groups, until the broker has no room for another."""
+    offsets = b"".join(struct.pack(">iq", at, 0) + text("x" * 4000) for at in range(4))
+    topics = struct.pack(">i", len(CODECS)) + b"".join(text(name) + struct.pack(">i", 4) + offsets for name in CODECS)
+    caller.ask(request(10, 0, text("any")))
+    groups_count, refusals_count = 0, 0
+    for number in itertools.count():
+        # One program alone would be stopped sooner.
+        program = "f" * (1 + number % 64)
+        group = text(f"{program}-{number}") + struct.pack(">ihq", -1, 0, -1)
+        answer = caller.ask(request(8, 2, group + topics, program))
+        error = struct.unpack_from(">h", answer, len(answer) - 2)[0]
+        groups_count += error == 0
+        refusals_count += groups_count > 0 and error == COORDINATOR_LOAD_IN_PROGRESS
+        if refusals_count > 2000:
+            print(f"the broker took {groups_count} groups, of about {groups_count * 20 * 8000 // MIB} MiB", flush=True)
+            return
 
 
 def costly(runs):
@@ -342,13 +389,17 @@ def list_floods(megabyte):
     }
     floods["all at once"] = costly([run for flood in floods.values() for run in flood.runs])
     for codec in CODECS:
-        floods[f"repacking to {codec}"] = Flood([asking(produce(codec, [one])) for one in fitting], 40)
+        floods[f"repacking to {codec}"] = Flood(
+            [asking(produce(codec, [one])) for one in fitting], 40, proof="acknowledged")
     writing = [asking(produce("flood", [plain(100_000)]))]
-    floods["10,000 connections"] = Flood(writing, 10_000, (False,), get_in)
-    floods["10,000 connections with TLS"] = Flood(writing, 10_000, (True,), get_in)
-    floods["1,000 slow consumers"] = Flood([reading_slowly(fetch("stored"))], 1000, (False, True))
+    floods["10,000 connections"] = Flood(writing, 10_000, (False,), get_in, proof="acknowledged")
+    floods["10,000 connections with TLS"] = Flood(writing, 10_000, (True,), get_in, proof="acknowledged")
+    floods["1,000 slow consumers"] = Flood([reading_slowly(fetch("stored"))], 1000, (False, True), proof="bytes read")
     waiting = [asking(produce("followed", [megabyte])), never_reading(produce("followed", [plain(10)]) * 1000)]
-    floods["a slow follower"] = Flood(waiting, beside=slow_down_follower)
+    floods["a slow follower"] = Flood(
+        waiting, beside=slow_down_follower, proof="acknowledged", prepare=create_followed_topic)
+    floods["full client state, and all at once"] = floods["all at once"]._replace(prepare=fill_client_state)
+    floods["full client state, and 10,000 connections with TLS"] = floods["10,000 connections with TLS"]
     return {name: flood for name, flood in floods.items() if re.search(os.environ.get("FLOODS", ""), name)}
 
 
@@ -361,13 +412,20 @@ def main():
         caller.ask(produce("stored", [megabyte] * 4))
     frames = {"small": produce("probe", [plain(100)]), "large": produce("probe", [megabyte])}
     for name, flood in list_floods(megabyte).items():
+        if flood.prepare:
+            flood.prepare(caller)
         bystander = Bystander(caller, frames, offsets)
         bystander.start()
         counts = asyncio.run(run_flood(flood))
         bystander.stop.set()
         bystander.join()
         waits = " and ".join(f"a {size} write up to {seconds:.1f} s" for size, seconds in bystander.longest.items())
-        print(f"{name}: {bystander.most_mib} MiB of its own; {waits}; {dict(counts)}", flush=True)
+        own, sockets = bystander.most_mib
+        print(f"{name}: {own} MiB of its own and {sockets} in sockets; {waits}; {dict(counts)}", flush=True)
+        if own + sockets > LIMIT_MIB:
+            sys.exit(f"{name}: together that is more than the limit")
+        if flood.proof and not counts[flood.proof]:
+            sys.exit(f"{name}: the flood has tested nothing")
         if bystander.failure:
             sys.exit(f"{name}: {bystander.failure}")
         if max(bystander.longest.values()) > flood.seconds_max:

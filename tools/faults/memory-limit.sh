@@ -57,7 +57,7 @@ readonly of_both=(
   cluster.id=bWVtb3J5LWxpbWl0LXNoAA "controller.quorum.voters=1@$host:$controller_port" controller.listener.names=CONTROLLER
   listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT,NODES:PLAINTEXT inter.broker.listener.name=NODES
   http.listeners= log.segment.bytes=67108864 log.retention.bytes=134217728 log.retention.check.interval.ms=1000
-  log.initial.task.delay.ms=0 log.segment.delete.delay.ms=0
+  log.initial.task.delay.ms=0 log.segment.delete.delay.ms=0 offsets.topic.replication.factor=1
 )
 
 # wait_for PID FILE: returns when that node has said in that file that it is ready.
@@ -83,8 +83,8 @@ wait_for "$follower" "$data/follower-output"
 grep -o 'Found .*limit.*' "$data/output" || true
 
 failed=false
-python3 tools/faults/flood.py "$host" "$port" "$tls_port" "$data/certificate.pem" "$seconds" "$broker" "$follower" ||
-  failed=true
+CGROUP=$group python3 tools/faults/flood.py \
+  "$host" "$port" "$tls_port" "$data/certificate.pem" "$seconds" "$broker" "$follower" "$mebibytes" || failed=true
 grep -q '^VmHWM' "/proc/$broker/status" 2>/dev/null || give_up "the broker has ended: $(tail -n 5 "$data/output")"
 
 peak=$(awk '/^VmHWM/ { print int($2 / 1024) }' "/proc/$broker/status")

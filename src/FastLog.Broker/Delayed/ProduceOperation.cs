@@ -20,6 +20,9 @@ internal sealed class ProduceOperation(
 {
     // One huge request shall not occupy memory for ever.
     private const int WaitsKeptMax = 4096;
+
+    // What a partition keeps while it waits: its entry in the response, and its place among the waiters.
+    private const int WaitBytes = 512;
     private const short AcksAll = -1;
     private const short StorageErrorVersionMin = 4;
 
@@ -108,6 +111,7 @@ internal sealed class ProduceOperation(
             _context.Response.MarkWaiting();
             if (_hasDeadline)
             {
+                _context.Response.MarkStored((long)_waitCount * WaitBytes);
                 Hold();
                 wheel.Schedule(this, timeoutMs);
             }

@@ -94,6 +94,7 @@ public sealed class RequestListener : IAsyncDisposable
             RequestOverheadBytes = TrafficShares.RequestOverheadBytes,
             LoginBytesMax = shares.LoginBytes,
             BufferBytesMax = shares.BufferBytes,
+            KernelBytesMax = MemoryDefaults.LimitsSockets(config) ? shares.KernelBytes : -1,
             ConnectionsIdleMsMax = config.ConnectionsIdleMsMax,
             SocketSendBufferBytes = config.SocketSendBufferBytes,
             SocketReceiveBufferBytes = config.SocketReceiveBufferBytes,

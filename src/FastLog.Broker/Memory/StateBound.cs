@@ -12,12 +12,13 @@ internal static class StateBound
     // at 8/9, and so does a leak whose names are of no family.
     private const int HeldPerFreeByte = 8;
 
-    // The code's own objects, and the buffers of a small node.
-    private const long BaseBytes = 32 << 20;
+    // The code's own objects, and what the garbage collector cannot use of a small heap.
+    private const long BaseBytes = 96 << 20;
 
-    /// <summary>The bound in a heap. The last quarter is for requests, caches and the garbage collector.</summary>
+    /// <summary>The bound in a heap. The other half is for the traffic of clients, for caches and for the garbage
+    /// collector, so that a flood fits beside state that is at its bound.</summary>
     public static long BytesIn(long heapBytes, int replicasCount) =>
-        Math.Max(heapBytes / 8, (heapBytes - BaseBytes - ((long)replicasCount * StateCosts.ReplicaBytes)) / 4 * 3);
+        Math.Max(heapBytes / 8, (heapBytes - BaseBytes - ((long)replicasCount * StateCosts.ReplicaBytes)) / 2);
 
     /// <summary>What is free. Stored state can exceed the bound, but one holder never takes the last sixteenth.
     /// </summary>

@@ -147,7 +147,7 @@ public sealed class NodeMaintenance(
     {
         foreach (var replica in replicas.Replicas)
         {
-            replica.Log.ExpireProducers(expirationMs);
+            replica.Log.CheckProducers(expirationMs);
         }
     }
 

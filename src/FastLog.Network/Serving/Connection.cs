@@ -38,6 +38,7 @@ public sealed class Connection
     private StallWatch _receiveWatch;
     private StallWatch _aheadWatch;
     private StallWatch _sendWatch;
+    private (int Received, int Unsent) _kernelBytes;
     private volatile PeerKind _kind;
 
     internal Connection(ServingContext context, TransportLayer transport, long id, string listenerName)
@@ -284,6 +285,21 @@ public sealed class Connection
 
         _context.Logger.Log(level, exception, "Closing connection {Connection}: {Reason}", this, reason);
         _reading.Stop();
+    }
+
+    /// <summary>Keeps the socket to its part of <see cref="KernelBuffers"/>. A follower is sent as much as ever.
+    /// </summary>
+    internal void FitKernelBuffers(int bytes)
+    {
+        var options = _context.Options;
+        var wanted = (
+            Received: options.SocketReceiveBufferBytes > 0 ? 0 : bytes,
+            Unsent: options.SocketSendBufferBytes > 0 || Kind == PeerKind.Node ? 0 : bytes / 2);
+        if (wanted != _kernelBytes)
+        {
+            _kernelBytes = wanted;
+            _transport.LimitKernelBuffers(wanted.Received, wanted.Unsent);
+        }
     }
 
     /// <summary>Closes the connection if it was silent, drained or without a login for too long, or keeps deleted

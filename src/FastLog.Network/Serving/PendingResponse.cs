@@ -31,6 +31,13 @@ public sealed class PendingResponse
     /// <summary>What the request, and its response once completed, count against the bounds.</summary>
     internal long ChargedBytes { get; set; }
 
+    /// <summary>The part of them that counts only against the bound of the connection; null before
+    /// <see cref="MarkStored"/>.</summary>
+    internal long? StoredBytes { get; set; }
+
+    /// <summary>The part that counts against the bound of all connections too.</summary>
+    internal long SharedBytes => ChargedBytes - (StoredBytes ?? 0);
+
     /// <summary>Whether they count against the bound of writes.</summary>
     internal bool IsWrite { get; set; }
 
@@ -53,6 +60,13 @@ public sealed class PendingResponse
     /// they may depend on. To be called by the handler before it returns.
     /// </summary>
     public void HoldFollowing() => OwningQueue().HoldFollowing();
+
+    /// <summary>
+    /// The request's records are in their logs, so its bytes no longer count against the bound that all connections
+    /// share. A write that waits for a slow follower then holds up only its own connection.
+    /// </summary>
+    /// <param name="waitingBytes">What the handler keeps until it completes the response.</param>
+    public void MarkStored(long waitingBytes) => OwningQueue().OnStored(this, waitingBytes);
 
     /// <summary>The response is written; it leaves when all before it have left.</summary>
     public void Complete()
@@ -85,7 +99,7 @@ public sealed class PendingResponse
         _frame.Clear();
         Queue = null;
         Next = null;
-        ChargedBytes = 0;
+        (ChargedBytes, StoredBytes) = (0, null);
         CloseReason = null;
         _times = default;
         State = ResponseState.Free;

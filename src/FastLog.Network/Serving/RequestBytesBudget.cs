@@ -20,6 +20,8 @@ public sealed class RequestBytesBudget(long bytesMax, long bytesFree = -1, long 
     /// <summary>The bytes in flight.</summary>
     public long Bytes => Interlocked.Read(ref _bytes);
 
+    public bool IsHalfFull => bytesMax >= 0 && Bytes >= bytesMax / 2;
+
     public bool HasWaiters
     {
         get

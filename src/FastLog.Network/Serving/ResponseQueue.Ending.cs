@@ -25,7 +25,7 @@ public sealed partial class ResponseQueue
     {
         PendingResponse? completed;
         RequestBytesBudget charged;
-        long bytes;
+        long otherBytes;
         long writeBytes;
         bool wakeSender;
         lock (_gate)
@@ -37,12 +37,12 @@ public sealed partial class ResponseQueue
 
             _closed = true;
             charged = _budget;
-            completed = OrphanAll(out bytes, out writeBytes);
+            completed = OrphanAll(out otherBytes, out writeBytes);
             wakeSender = !_sending;
             _sending = true;
         }
 
-        charged.Release(bytes - writeBytes);
+        charged.Release(otherBytes);
         writes?.Release(writeBytes);
         WakeReader();
         while (completed is not null)
@@ -59,17 +59,20 @@ public sealed partial class ResponseQueue
     }
 
     /// <summary>Empties the queue: returns the completed responses as a chain and leaves the others to whoever
-    /// completes them.</summary>
-    private PendingResponse? OrphanAll(out long bytes, out long writeBytes)
+    /// completes them. A write that waits for followers keeps its memory, and so counts until then.</summary>
+    private PendingResponse? OrphanAll(out long otherBytes, out long writeBytes)
     {
         PendingResponse? completed = null;
-        (bytes, writeBytes) = (0, 0);
+        var bytes = 0L;
+        (otherBytes, writeBytes) = (0, 0);
         for (var response = _head; response is not null;)
         {
             var next = response.Next;
             response.Next = null;
             bytes += response.ChargedBytes;
-            writeBytes += response.IsWrite ? response.ChargedBytes : 0;
+            otherBytes += response.IsWrite ? 0 : response.ChargedBytes;
+            var waitsOn = response is { State: ResponseState.Pending, StoredBytes: not null };
+            writeBytes += response.IsWrite && !waitsOn ? response.SharedBytes : 0;
             _count--;
             if (response.State == ResponseState.Pending)
             {

@@ -111,6 +111,24 @@ public sealed partial class ResponseQueue
         }
     }
 
+    /// <inheritdoc cref="PendingResponse.MarkStored"/>
+    public void OnStored(PendingResponse response, long waitingBytes)
+    {
+        var bytes = Math.Max(0, response.ChargedBytes - options.RequestOverheadBytes - waitingBytes);
+        lock (_gate)
+        {
+            // A connection that has closed has given all of it back.
+            if (response is not { State: ResponseState.Pending, IsWrite: true })
+            {
+                return;
+            }
+
+            response.StoredBytes = bytes;
+        }
+
+        writes!.Release(bytes);
+    }
+
     private bool IsWrite(RequestStream? stream) =>
         writes is not null && connection.LoginRequestBytesMax is null
         && (stream is { IsOfWrites: true } || connection.Kind == PeerKind.Node);
@@ -131,7 +149,10 @@ public sealed partial class ResponseQueue
             return Admission.Wait;
         }
 
-        return WaitUnless(!IsFull && (shared is null || shared.TryCharge(bytes, this, isShort)));
+        // Writes that wait for a slow follower could fill their bound by their number. So its second half is for the
+        // connections that have nothing pending. The others go on when an answer of their own has left.
+        var yields = _count > 0 && !isShort && shared is not null && shared == writes && shared.IsHalfFull;
+        return WaitUnless(!IsFull && !yields && (shared is null || shared.TryCharge(bytes, this, isShort)));
     }
 
     private Admission WaitUnless(bool hasRoom)

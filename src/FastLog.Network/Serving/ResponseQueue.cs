@@ -244,6 +244,7 @@ public sealed partial class ResponseQueue(
         }
         else if (isOrphan)
         {
+            writes?.Release(response.StoredBytes is null ? 0 : response.SharedBytes);
             connection.Recycle(response);
         }
     }
@@ -339,7 +340,7 @@ public sealed partial class ResponseQueue(
             drained = _draining && _count == 0;
         }
 
-        charged.Release(response.ChargedBytes);
+        charged.Release(response.SharedBytes);
         if (wake)
         {
             _readerWake.Set();

@@ -30,6 +30,7 @@ public sealed class SocketListener : IAsyncDisposable
     private readonly ConnectionCounts _counts = new();
     private long _lastId;
     private int _refusedHeld;
+    private int _kernelBytesOfEach;
 
     /// <summary>Makes a listener; nothing is bound before
     /// <see cref="Start(string, string, int, IChannelBuilder)"/>.</summary>
@@ -176,6 +177,8 @@ public sealed class SocketListener : IAsyncDisposable
         return client;
     }
 
+    private int KernelBytesOfEach() => KernelBuffers.BytesOfEach(_context.Options.KernelBytesMax, _connections.Count);
+
     private IPEndPoint Accept(string listenerName, IChannelBuilder? channels, Func<IReadOnlyList<IAcceptor>> listen)
     {
         ArgumentNullException.ThrowIfNull(listenerName);
@@ -301,7 +304,14 @@ public sealed class SocketListener : IAsyncDisposable
         _context.Counters.CountAccepted();
         var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _connections[connection.Id] = (connection, ServeAsync(connection, started.Task));
+        var kernelBytes = KernelBytesOfEach();
+        connection.FitKernelBuffers(kernelBytes);
         started.SetResult();
+        if (Interlocked.Exchange(ref _kernelBytesOfEach, kernelBytes) != kernelBytes)
+        {
+            FitKernelBuffers(kernelBytes);
+        }
+
         if (isOnTrial)
         {
             _context.Reserve.Add(connection);
@@ -331,9 +341,18 @@ public sealed class SocketListener : IAsyncDisposable
     private void Sweep()
     {
         _context.Pool.DropUnused(_context.Time);
+        FitKernelBuffers(KernelBytesOfEach());
         foreach ((_, (Connection connection, _)) in _connections)
         {
             connection.Sweep();
+        }
+    }
+
+    private void FitKernelBuffers(int bytes)
+    {
+        foreach (var (_, (connection, _)) in _connections)
+        {
+            connection.FitKernelBuffers(bytes);
         }
     }
 

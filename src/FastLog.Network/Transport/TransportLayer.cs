@@ -19,6 +19,8 @@ public abstract class TransportLayer
 {
     // TCP_QUICKACK, for which .NET has no name.
     private const int QuickAckOption = 12;
+    private const int SegmentBytesOption = 2;
+    private const int UnsentBytesMaxOption = 25;
 
     /// <summary>Takes over a connected socket.</summary>
     /// <exception cref="SocketException">The peer went away already.</exception>
@@ -119,6 +121,37 @@ public abstract class TransportLayer
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
             // The receive reports a connection that has ended. A sandbox without the option only keeps the delay.
+        }
+    }
+
+    /// <summary>Bounds what the kernel holds for this socket. Does nothing on other systems than Linux.</summary>
+    /// <param name="receivedBytes">Of what has arrived. With 0 the buffer stays as it is, since the kernel never sizes
+    /// one again that was set.</param>
+    /// <param name="unsentBytes">Of what waits to be sent; 0 for no bound. What is on its way does not count, so a
+    /// distant consumer is no slower for it.</param>
+    internal void LimitKernelBuffers(int receivedBytes, int unsentBytes)
+    {
+        if (Socket is null || !LinuxCalls.AreUsed)
+        {
+            return;
+        }
+
+        Span<byte> value = stackalloc byte[sizeof(int)];
+        try
+        {
+            if (receivedBytes > 0)
+            {
+                // The kernel doubles the value. A sender whose segments do not fit would wait 200 ms for each.
+                Socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, SegmentBytesOption, value);
+                Socket.ReceiveBufferSize = Math.Max(receivedBytes / 2, 2 * BitConverter.ToInt32(value));
+            }
+
+            BitConverter.TryWriteBytes(value, unsentBytes);
+            Socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, UnsentBytesMaxOption, value);
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            // The receive reports a connection that has ended.
         }
     }
 }

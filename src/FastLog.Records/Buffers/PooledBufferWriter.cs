@@ -123,7 +123,10 @@ public sealed class PooledBufferWriter : IBufferWriter<byte>, IDisposable
         }
 
         // Doubling keeps the bytes held within twice the bytes written, and copying linear in all.
-        int size = (int)Math.Clamp(Math.Max(needed, 2L * _buffer.Length), InitialSizeMinBytes, Array.MaxLength);
+        // A decoder needs one byte beyond its bound to see that it is over, and that byte must not double the buffer.
+        var doubled = 2L * _buffer.Length;
+        var wanted = doubled >= Unpacking.BytesMax && needed <= Unpacking.BytesMax ? Unpacking.BytesMax + 1 : doubled;
+        int size = (int)Math.Clamp(Math.Max(needed, wanted), InitialSizeMinBytes, Array.MaxLength);
         byte[] larger = Unpacking.Arrays.Rent(size);
         _buffer.AsSpan(0, _written).CopyTo(larger);
         byte[] smaller = _buffer;

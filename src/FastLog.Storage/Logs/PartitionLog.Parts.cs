@@ -81,6 +81,9 @@ public sealed partial class PartitionLog
     /// <inheritdoc cref="LogProducers.ActiveProducers"/>
     public List<ActiveProducer> ActiveProducers() => Producers.ActiveProducers();
 
+    /// <inheritdoc cref="LogProducers.CheckProducers"/>
+    public int CheckProducers(long expirationMs) => Producers.CheckProducers(expirationMs);
+
     /// <inheritdoc cref="LogProducers.ExpireProducers"/>
     public int ExpireProducers(long expirationMs) => Producers.ExpireProducers(expirationMs);
 

@@ -17,6 +17,7 @@ public sealed class LogProducers(SegmentSet set, ProducerStateTable loaded, Appe
 
     private volatile ProducerStateTable _producers = loaded;
     private volatile Told? _told;
+    private long _checkedEndOffset;
 
     // The aborts that the table does not count and that may not be committed; null when their index cannot be read.
     private List<AbortedTransactionEntry>? _earlierAborts;
@@ -137,13 +138,23 @@ public sealed class LogProducers(SegmentSet set, ProducerStateTable loaded, Appe
         return producers;
     }
 
-    /// <summary>Forgets idempotent producers that wrote nothing for so many ms (producer.id.expiration.ms).</summary>
+    /// <summary>
+    /// The regular check, which forgets only producers that have written nothing since the check before it. So a retry
+    /// is recognized for one interval even if the marks are wrong, as after a jump of the clock or an upgrade.
+    /// </summary>
     /// <returns>How many were forgotten.</returns>
-    public int ExpireProducers(long expirationMs)
+    public int CheckProducers(long expirationMs) =>
+        ExpireProducers(expirationMs, Interlocked.Exchange(ref _checkedEndOffset, set.LogEndOffset));
+
+    /// <summary>Forgets idempotent producers that wrote nothing for so many ms (producer.id.expiration.ms).</summary>
+    /// <param name="expirationMs">That time.</param>
+    /// <param name="endOffset">Producers with a batch from this offset on stay.</param>
+    /// <returns>How many were forgotten.</returns>
+    public int ExpireProducers(long expirationMs, long endOffset = long.MaxValue)
     {
         using (set.InMemory())
         {
-            return _producers.Expire(times.Expire(set.NowMs, expirationMs));
+            return _producers.Expire(times.Expire(set.NowMs, expirationMs).Below(endOffset));
         }
     }
 
@@ -213,6 +224,7 @@ public sealed class LogProducers(SegmentSet set, ProducerStateTable loaded, Appe
     {
         using var memory = set.InMemory();
         times.CutTo(endOffset);
+        _checkedEndOffset = Math.Min(_checkedEndOffset, endOffset);
         _told = null;
     }
 

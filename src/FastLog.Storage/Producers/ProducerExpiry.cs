@@ -10,6 +10,10 @@ public readonly record struct ProducerExpiry(long EndOffset, long UntimedEndOffs
     /// <summary>No mark keeps the producers of the batches below this offset.</summary>
     public long OldEndOffset => Math.Max(EndOffset, UntimedEndOffset);
 
+    /// <summary>The same for batches below an offset only.</summary>
+    public ProducerExpiry Below(long offset) =>
+        new(Math.Min(EndOffset, offset), Math.Min(UntimedEndOffset, offset), TimeMs);
+
     /// <summary>
     /// A producer must be old by its timestamp, which is Kafka's rule, and by the marks too. So a wrong mark, as after
     /// a jump of the clock or a rollback, never forgets a producer that Kafka would keep.

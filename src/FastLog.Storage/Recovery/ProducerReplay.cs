@@ -172,8 +172,14 @@ public sealed class ProducerReplay(
         {
             if (TryLoad(offset))
             {
-                // A log that nobody writes to would keep its idle producers for ever.
-                _table.Expire(expiry, FollowsCleanStop ? 0 : ProducerStateTable.SparedCount);
+                // A log that nobody writes to would keep its idle producers for ever. After a clean stop the marks are
+                // sure, but they do not tell when Kafka or an earlier release took its last batches.
+                if (FollowsCleanStop)
+                {
+                    _table.Expire(expiry with { UntimedEndOffset = 0 });
+                }
+
+                _table.Expire(expiry, ProducerStateTable.SparedCount);
                 return offset;
             }
 

@@ -315,6 +315,35 @@ public sealed class ProducerAgeTests
     }
 
     [Fact]
+    public void A_clock_that_jumps_ahead_forgets_no_producer_before_the_second_check()
+    {
+        var stand = new LogStand();
+        Write(stand, firstId: 0, 1, stand.Clock.NowMs);
+        stand.Log.CheckProducers(Day);
+        Write(stand, firstId: 1, Count, stand.Clock.NowMs);
+        stand.Clock.NowMs += 2 * Day;
+
+        Assert.Equal(1, stand.Log.CheckProducers(Day));
+        Assert.Equal(Count, stand.Log.ProducersCount);
+        Assert.Equal(Count, stand.Log.CheckProducers(Day));
+    }
+
+    [Fact]
+    public async Task A_retry_across_an_upgrade_is_recognized_until_the_second_check()
+    {
+        var stand = new LogStand();
+        Write(stand, firstId: 0, Count, LongAgoMs);
+        var file = FileOf(stand);
+        await stand.Directory.DisposeAsync();
+        file.Delete();
+        stand.Start();
+
+        Assert.Equal(0, stand.Log.CheckProducers(Day));
+        Assert.True(stand.Append(Batch(Count - Spared, LongAgoMs)).IsDuplicate);
+        Assert.Equal(Spared, stand.Log.CheckProducers(Day));
+    }
+
+    [Fact]
     public void The_first_version_of_the_file_is_read()
     {
         var stand = new LogStand();
