@@ -6,11 +6,12 @@
 #   ./tools/test.sh Storage Interop      the same for the projects whose names contain one of the words
 #   ./tools/test.sh --changed[=COMMIT]   the same for what the changes since COMMIT can affect; the default is the
 #                                        upstream branch, or main. It implies --long=COMMIT.
-#   ./tools/test.sh --quick [ROOM...]    only tests that are not slow, without those checks; also with --changed
+#   ./tools/test.sh --quick [WORD...]    only tests that are not slow, without those checks; also with --changed
 #
 #   --long                  Also plants all mistakes, runs all seeds, rounds and kills, and lints afresh. As root,
 #                           one of these tests mounts loop devices and freezes their file systems for some seconds.
 #   --long=COMMIT           Runs those tests only in projects that changed since COMMIT, or directly use one that did.
+#                           It freezes nothing.
 #   --except=JOB,...        Leaves out the tests of these projects, or lint, so that machines can share a run.
 #   --expected-skips=FILE   A skipped test fails the run, unless a line of FILE is the start of its name.
 #
@@ -120,4 +121,5 @@ say "test"
 # The tests talk only to their own servers, and reading these certificates takes longer than the rest of Node's start.
 unset NODE_EXTRA_CA_CERTS
 rm -rf artifacts/test-results
+[[ " $* " != *" --long "* ]] || export FASTLOG_TEST_FREEZES=1
 exec dotnet "$runner" run "$@"

@@ -165,12 +165,8 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
         }
     }
 
-    /// <summary>Looks whether somebody may read what is told of the cluster beside Kafka's protocol, by his name (null for
-    /// none), password and address. Null when everybody may.</summary>
-    public Func<string?, string, IPAddress, Task<ReadingRight>>? FindReadingRight =>
-        Readers is { } readers ? (name, password, address) => readers.CheckAsync(name, password, null, address) : null;
-
-    /// <summary>The same for readers who may show a certificate.</summary>
+    /// <summary>Looks whether somebody may read what is told of the cluster beside Kafka's protocol, by name and
+    /// password or by certificate. Null when everybody may.</summary>
     public ClusterReaders? Readers =>
         _config.AreMetricsOpen ? null : new ClusterReaders(_authorizer, _logins, () => _node.Config, _time);
 

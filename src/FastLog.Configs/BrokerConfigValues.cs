@@ -238,7 +238,8 @@ public sealed class BrokerConfigValues
     internal static string StrongestSynonymOf(string name) =>
         Synonyms.Values.FirstOrDefault(names => names.Contains(name))?[0] ?? name;
 
-    /// <summary>The same as <see cref="WithDynamic"/>, knowing which stored values were left out.</summary>
+    /// <summary>The same values given at start, with other values set at run time. It knows which stored values were
+    /// left out.</summary>
     /// <exception cref="ConfigException">A value is of another type, or not allowed.</exception>
     public BrokerConfigValues WithStored(
         IReadOnlyDictionary<string, string> forAllBrokers,

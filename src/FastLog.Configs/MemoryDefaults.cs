@@ -147,6 +147,11 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
             + $"bytes. Give the brokers more memory, or restart them with a higher {RequestKey}.");
     }
 
+    /// <summary>Whether a client only repeats the limits on batches of another cluster: a restore, or MirrorMaker 2,
+    /// which would silently leave out a topic that is refused.</summary>
+    public static bool CopiesLimits(string? clientId) => clientId == RestoreClientId
+        || clientId?.EndsWith("|replication-target-admin", StringComparison.Ordinal) == true;
+
     /// <summary>Whether it is the memory that limits connections, and not a key that somebody has set.</summary>
     public static bool LimitsConnections(BrokerConfig config) => IsChosen(config, ConnectionsKey);
 

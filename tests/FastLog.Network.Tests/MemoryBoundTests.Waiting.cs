@@ -31,12 +31,14 @@ public sealed partial class MemoryBoundTests
         await greedy.SendAsync(Enumerable.Range(0, 1000).SelectMany(at => TestPeer.NumberedFrame(at)).ToArray());
         await Until.True(() => host.Listener.QueuedBytes >= 500_000, "it has its half");
         Assert.InRange(await Until.Settled(() => host.Listener.QueuedBytes), 0, 502_100);
+        var ahead = await SendAheadAsync(host, count: 10);
         host.Processor.OnRequest = AnswerShortly;
 
         using var bystander = host.Connect();
         await bystander.SendAsync(TestPeer.NumberedFrame(1, 400_000));
 
         Assert.Equal([1], await bystander.ReadFrameAsync());
+        Array.ForEach(ahead, one => one.Dispose());
     }
 
     [Fact]
@@ -87,7 +89,22 @@ public sealed partial class MemoryBoundTests
                 return UnsentBytesMaxOf(first) == 0;
             },
             "its bound is lifted");
+        Assert.InRange(first.Socket.ReceiveBufferSize, (256 << 10) + 1, KernelBuffers.Unlimited);
         peer.Dispose();
+    }
+
+    /// <summary>Each client has a write that waits, and sends a large one behind it.</summary>
+    private static async Task<TestPeer[]> SendAheadAsync(TestHost host, int count)
+    {
+        var peers = new TestPeer[count];
+        for (var i = 0; i < count; i++)
+        {
+            (peers[i], var connection) = await host.ConnectServedAsync();
+            _ = peers[i].SendAsync((byte[])[.. TestPeer.NumberedFrame(1), .. TestPeer.NumberedFrame(2, 400_000)]);
+            await Until.True(() => connection.Queue.IsReaderWaiting, "its second write waits");
+        }
+
+        return peers;
     }
 
     private static int UnsentBytesMaxOf(Connection connection)

@@ -36,9 +36,10 @@ public class AllocationTests
     }
 
     [Theory]
+    [InlineData(CompressionType.Snappy)]
     [InlineData(CompressionType.Lz4)]
     [InlineData(CompressionType.Zstd)]
-    public void Validating_compressed_batches_allocates_nothing_but_for_gzip_and_snappy(CompressionType codec)
+    public void Validating_compressed_batches_allocates_nothing_but_for_gzip(CompressionType codec)
     {
         (byte[] batch, RecordBatchHeader header) = Batch(codec);
         ReadOnlySequence<byte> whole = new(batch);
@@ -52,6 +53,7 @@ public class AllocationTests
 
     [Theory]
     [InlineData(CompressionType.None)]
+    [InlineData(CompressionType.Snappy)]
     [InlineData(CompressionType.Lz4)]
     [InlineData(CompressionType.Zstd)]
     public void Walking_records_and_headers_allocates_nothing(CompressionType codec)
@@ -95,21 +97,19 @@ public class AllocationTests
     }
 
     [Fact]
-    public void Snappy_allocates_one_small_object_for_a_block()
+    public void Packing_with_snappy_allocates_one_small_object_for_a_block()
     {
-        var codec = CompressionCodecs.For(CompressionType.Snappy);
         var plain = new Random(1).PackableBytes(30_000);
-        using PooledBufferWriter packed = new(), unpacked = new();
+        using PooledBufferWriter packed = new();
 
-        var bytes = Allocations.OfSteadyState(() =>
-        {
-            packed.Clear();
-            unpacked.Clear();
-            codec.Compress(plain, packed);
-            codec.Decompress(packed.WrittenSpan, unpacked, plain.Length);
-        });
+        var bytes = Allocations.OfSteadyState(
+            () =>
+            {
+                packed.Clear();
+                CompressionCodecs.For(CompressionType.Snappy).Compress(plain, packed);
+            },
+            rounds: 100);
 
-        // That is for 100 rounds of packing and unpacking.
-        Assert.InRange(bytes, 0, 100 * 2 * 128);
+        Assert.InRange(bytes, 0, 100 * 128);
     }
 }

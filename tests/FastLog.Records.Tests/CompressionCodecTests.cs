@@ -224,6 +224,9 @@ public class CompressionCodecTests
     [InlineData("0500aa0f00000080")] // Copy at a negative distance.
     [InlineData("02fcffffffff")] // Literal of 4 GiB.
     [InlineData("02f4ff")] // Literal whose length is cut off.
+    [InlineData("0100aa01")] // A cut-off tag behind all of the output.
+    [InlineData("0104aa")] // Literal that is cut off where the output ends.
+    [InlineData("00ffffff")] // Bytes behind an empty output.
     [InlineData("0500aa0e01")] // Copy whose distance is cut off.
     public void Corrupt_snappy_blocks_are_refused(string hex) =>
         Assert.Throws<RecordFormatException>(() => Unpack(CompressionType.Snappy, Convert.FromHexString(hex)));

@@ -39,7 +39,7 @@ public class RecordBatchValidatorTests
         Assert.Equal(BatchError.None, Check(ThreeRecords(codec), null, out BatchSummary summary));
         Assert.True(summary.IsWalked);
         Assert.Equal((1000, 3000, 1), (summary.MinTimestamp, summary.MaxTimestamp, summary.OffsetDeltaOfMaxTimestamp));
-        Assert.Equal((true, 1, 1, -1), (summary.HasNullKey, summary.NullKeysCount, summary.FirstNullKeyIndex, summary.BadRecordIndex));
+        Assert.Equal((1, 1, -1), (summary.NullKeysCount, summary.FirstNullKeyIndex, summary.BadRecordIndex));
         Assert.Equal(ThreeRecords().Length - 61, summary.PlainSizeInBytes);
     }
 

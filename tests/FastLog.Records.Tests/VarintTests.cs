@@ -38,7 +38,7 @@ public class VarintTests
         {
             long value = random.NextInt64(long.MinValue, long.MaxValue) >> random.Next(64);
             byte[] buffer = new byte[Varint.SizeMaxBytesOfLong];
-            Assert.True(Varint.TryWriteLong(buffer, value, out int size));
+            int size = Varint.WriteLong(buffer, value);
             Assert.Equal(Varint.SizeOfLong(value), size);
             Assert.True(Varint.TryReadLong(buffer, out long read, out int bytesRead));
             Assert.Equal((value, size), (read, bytesRead));
@@ -108,8 +108,8 @@ public class VarintTests
     public void Destinations_too_short_are_left_alone()
     {
         byte[] buffer = [0xaa, 0xaa];
-        Assert.False(Varint.TryWriteUnsigned(buffer, 1 << 20, out int size));
-        Assert.False(Varint.TryWriteUnsigned([], 0, out _));
+        Assert.False(Varint.TryWriteUnsignedLong(buffer, 1 << 20, out int size));
+        Assert.False(Varint.TryWriteUnsignedLong([], 0, out _));
         Assert.Equal(0, size);
         Assert.Equal([0xaa, 0xaa], buffer);
         Assert.Throws<ArgumentException>(() => Varint.WriteInt(new byte[1], 1000));
@@ -118,11 +118,11 @@ public class VarintTests
     private static bool IntComesBack(int value)
     {
         byte[] buffer = new byte[Varint.SizeMaxBytesOfInt];
-        Assert.True(Varint.TryWriteInt(buffer, value, out int size));
+        int size = Varint.WriteInt(buffer, value);
         Assert.Equal(Varint.SizeOfInt(value), size);
         Assert.True(Varint.TryReadInt(buffer.AsSpan(0, size), out int read, out int bytesRead));
         RefusesAllShorter(buffer.AsMemory(0, size), b => Varint.TryReadInt(b.Span, out _, out _));
-        Assert.True(Varint.TryWriteUnsigned(buffer, (uint)value, out int unsignedSize));
+        Assert.True(Varint.TryWriteUnsignedLong(buffer, (uint)value, out int unsignedSize));
         Assert.Equal(Varint.SizeOfUnsigned((uint)value), unsignedSize);
         Assert.True(Varint.TryReadUnsigned(buffer, out uint unsigned, out _));
         return read == value && bytesRead == size && unsigned == (uint)value;

@@ -4,7 +4,7 @@ using FastLog.Storage;
 
 namespace FastLog.Testing.Cluster;
 
-/// <summary>The halves of <see cref="Partition.Replicate"/>, for tests that need only one.</summary>
+/// <summary>The halves of <see cref="Partition.ReplicateAsync"/>, for tests that need only one.</summary>
 public static class PartitionWrites
 {
     public static AppendResult AppendAsLeader(

@@ -395,7 +395,8 @@ def list_floods(megabyte):
     floods["10,000 connections"] = Flood(writing, 10_000, (False,), get_in, proof="acknowledged")
     floods["10,000 connections with TLS"] = Flood(writing, 10_000, (True,), get_in, proof="acknowledged")
     floods["1,000 slow consumers"] = Flood([reading_slowly(fetch("stored"))], 1000, (False, True), proof="bytes read")
-    waiting = [asking(produce("followed", [megabyte])), never_reading(produce("followed", [plain(10)]) * 1000)]
+    followed = produce("followed", [megabyte])
+    waiting = [asking(followed), never_reading(followed), never_reading(produce("followed", [plain(10)]) * 1000)]
     floods["a slow follower"] = Flood(
         waiting, beside=slow_down_follower, proof="acknowledged", prepare=create_followed_topic)
     floods["full client state, and all at once"] = floods["all at once"]._replace(prepare=fill_client_state)

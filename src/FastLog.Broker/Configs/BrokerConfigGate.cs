@@ -96,7 +96,7 @@ public sealed class BrokerConfigGate(
     private ConfigAlterationResult? JudgeBatchSize(RequestContext context, ConfigAlteration alteration)
     {
         // A restore, and a mirror that follows its source, only repeat what was chosen for another cluster.
-        if (context.Header.ClientId == MemoryDefaults.RestoreClientId
+        if (MemoryDefaults.CopiesLimits(context.Header.ClientId)
             || (alteration.Resource.Type == ConfigResourceType.Topic
                 && node.Image.FindTopic(alteration.Resource.Name) is { Mirror: not null }))
         {

@@ -37,7 +37,7 @@ internal sealed class TopicSizeGate(ActiveController controller, IBrokerView bro
     private string? WhyRefused(RequestContext context, CreateTopicsRequest.CreatableTopic topic) =>
         topic.Configs.Select(one => MemoryDefaults.WhyBatchesDoNotFit(config, one.Name, one.Value))
             .FirstOrDefault(why => why is not null) is { } reason
-        && context.Header.ClientId != MemoryDefaults.RestoreClientId
+        && !MemoryDefaults.CopiesLimits(context.Header.ClientId)
         && broker.Image.FindTopic(topic.Name) is null
         && context.Check(AclResourceType.Topic, topic.Name) == ErrorCode.None
             ? reason

@@ -157,7 +157,9 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     /// <summary>The replicas hosted here; none on a node that is no broker.</summary>
     public ReplicaRegistry Replicas => _parts.Replicas;
 
-    /// <summary>The same without blocking the caller.</summary>
+    /// <summary>Has a replica hosted here lie in one of the <see cref="LogDirectories"/>; it moves while it is
+    /// served.</summary>
+    /// <returns>NONE when it lies there or is on its way; else why it cannot.</returns>
     public Task<ErrorCode> MoveReplicaAsync(TopicPartition partition, LogDirectory directory) =>
         _parts.Moves.AlterAsync(partition, directory);
 

@@ -28,9 +28,6 @@ public sealed partial class ClassicGroup
     /// </summary>
     public override bool IsEmpty => State == ClassicGroupState.Empty;
 
-    /// <summary>Whether its members can become members of a consumer group, and lose nothing by that.</summary>
-    public bool IsConvertible => WhyNotConvertible is null;
-
     /// <summary>What keeps its members from becoming members of a consumer group; null for nothing.</summary>
     internal string? WhyNotConvertible => _protocolType != ConsumerProtocolType
         ? $"its protocol type is '{ProtocolType}', not '{ConsumerProtocolType}'"

@@ -66,7 +66,8 @@ public sealed class LiveBrokerConfig(BrokerConfig atStart)
         ArgumentNullException.ThrowIfNull(given);
         const string BatchKey = "message.max.bytes";
         var before = Given;
-        if (MemoryDefaults.WhyBatchesDoNotFit(before, BatchKey, given.Values.Get(BatchKey).Value) is { } reason)
+        if (given.Values.Get(BatchKey).Value is var bytes && bytes != before.Values.Get(BatchKey).Value
+            && MemoryDefaults.WhyBatchesDoNotFit(before, BatchKey, bytes) is { } reason)
         {
             throw new ConfigException(reason);
         }

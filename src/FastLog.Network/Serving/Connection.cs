@@ -291,10 +291,12 @@ public sealed class Connection
     /// </summary>
     internal void FitKernelBuffers(int bytes)
     {
-        var options = _context.Options;
+        var (options, isFree) = (_context.Options, bytes == KernelBuffers.Unlimited);
+
+        // The kernel never sizes a receive buffer again that was set, so one that was made small is made large.
         var wanted = (
-            Received: options.SocketReceiveBufferBytes > 0 ? 0 : bytes,
-            Unsent: options.SocketSendBufferBytes > 0 || Kind == PeerKind.Node ? 0 : bytes / 2);
+            Received: options.SocketReceiveBufferBytes > 0 || (isFree && _kernelBytes.Received == 0) ? 0 : bytes,
+            Unsent: options.SocketSendBufferBytes > 0 || isFree || Kind == PeerKind.Node ? 0 : bytes / 2);
         if (wanted != _kernelBytes)
         {
             _kernelBytes = wanted;

@@ -8,18 +8,16 @@ namespace FastLog.Network;
 /// </summary>
 internal static class KernelBuffers
 {
-    /// <summary>The kernel sizes the buffers as it likes.</summary>
-    public const int Unlimited = 0;
+    /// <summary>About what the kernel lets a buffer grow to. With so much for each, it sizes them as it likes.
+    /// </summary>
+    public const int Unlimited = 4 * 1024 * 1024;
 
-    // About what the kernel would let a buffer grow to.
-    private const int GrownBytes = 4 * 1024 * 1024;
-
-    /// <summary>What each socket may have. It changes only when the connections double, so that is seldom.</summary>
+    /// <summary>What each socket may have. It changes only at powers of two.</summary>
     /// <param name="bytesMax">The share of all sockets; less than 0 for no bound.</param>
     /// <param name="connectionsCount">How many there are.</param>
     public static int BytesOfEach(long bytesMax, int connectionsCount)
     {
         var bytes = bytesMax / BitOperations.RoundUpToPowerOf2((uint)Math.Max(1, connectionsCount));
-        return bytesMax < 0 || bytes >= GrownBytes ? Unlimited : (int)Math.Max(1, bytes);
+        return bytesMax < 0 ? Unlimited : (int)Math.Clamp(bytes, 1, Unlimited);
     }
 }

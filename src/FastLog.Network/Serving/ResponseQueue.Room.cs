@@ -50,6 +50,11 @@ public sealed partial class ResponseQueue
 
     private bool IsFull => _count >= options.ConnectionPendingResponsesMax || _bytes >= BytesMax;
 
+    // Writes that wait for a slow follower could fill their bound by their number. So its second half is for the
+    // connections that have nothing pending. The others go on when an answer of their own has left. A long request
+    // waits before it arrives, so that it holds none of the memory for arriving requests meanwhile.
+    private bool Yields => _asksForWrite && _count > 0 && connection.Kind != PeerKind.Node && writes!.IsHalfFull;
+
     // What is not a write has the smaller of the shared bounds, and no connection fills that alone either.
     private long BytesMax => writes is null || _asksForWrite
         ? _bytesMax
@@ -66,6 +71,7 @@ public sealed partial class ResponseQueue
             _asksForWrite = IsWrite(stream);
             return _closed || _draining ? Admission.Stopped
                 : WaitsWhileMuted() ? Admission.Wait
+                : Yields ? WaitUnless(hasRoom: false)
                 : ChargeIfRoom(bytes is null ? null : _budget, bytes ?? 0, isShort: false);
         }
     }
@@ -149,10 +155,7 @@ public sealed partial class ResponseQueue
             return Admission.Wait;
         }
 
-        // Writes that wait for a slow follower could fill their bound by their number. So its second half is for the
-        // connections that have nothing pending. The others go on when an answer of their own has left.
-        var yields = _count > 0 && !isShort && shared is not null && shared == writes && shared.IsHalfFull;
-        return WaitUnless(!IsFull && !yields && (shared is null || shared.TryCharge(bytes, this, isShort)));
+        return WaitUnless(!IsFull && (shared is null || shared.TryCharge(bytes, this, isShort)));
     }
 
     private Admission WaitUnless(bool hasRoom)

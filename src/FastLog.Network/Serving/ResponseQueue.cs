@@ -150,6 +150,10 @@ public sealed partial class ResponseQueue(
                 // Its memory is in use already, so nobody would be helped if it waited.
                 _budget.Charge(response.ChargedBytes - chargedBytes);
             }
+            else if (!isReserved && Yields)
+            {
+                return WaitUnless(hasRoom: false);
+            }
             else if (ChargeIfRoom(BudgetOf(response), response.ChargedBytes, IsShort(stream, bytes)) == Admission.Wait)
             {
                 return Admission.Wait;

@@ -30,7 +30,7 @@ public sealed class SocketListener : IAsyncDisposable
     private readonly ConnectionCounts _counts = new();
     private long _lastId;
     private int _refusedHeld;
-    private int _kernelBytesOfEach;
+    private volatile int _kernelBytesOfEach = KernelBuffers.Unlimited;
 
     /// <summary>Makes a listener; nothing is bound before
     /// <see cref="Start(string, string, int, IChannelBuilder)"/>.</summary>
@@ -304,10 +304,12 @@ public sealed class SocketListener : IAsyncDisposable
         _context.Counters.CountAccepted();
         var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _connections[connection.Id] = (connection, ServeAsync(connection, started.Task));
-        var kernelBytes = KernelBytesOfEach();
+        var kernelBytes = Math.Min(KernelBytesOfEach(), _kernelBytesOfEach);
         connection.FitKernelBuffers(kernelBytes);
         started.SetResult();
-        if (Interlocked.Exchange(ref _kernelBytesOfEach, kernelBytes) != kernelBytes)
+
+        // Only a sweep lets the buffers grow again, so a count that goes up and down costs nothing.
+        if (kernelBytes < _kernelBytesOfEach)
         {
             FitKernelBuffers(kernelBytes);
         }
@@ -350,6 +352,7 @@ public sealed class SocketListener : IAsyncDisposable
 
     private void FitKernelBuffers(int bytes)
     {
+        _kernelBytesOfEach = bytes;
         foreach (var (_, (connection, _)) in _connections)
         {
             connection.FitKernelBuffers(bytes);
@@ -362,7 +365,7 @@ public sealed class SocketListener : IAsyncDisposable
         var shortage = new Shortage(
             OfArrivals: _context.Arrivals.HasWaiters,
             OfOtherArrivals: _context.OtherArrivals.HasWaiters,
-            OfWrites: _context.Writes is { HasWaiters: true },
+            OfWrites: _context.Writes is { HasWaiters: true } or { IsHalfFull: true },
             OfBudget: _context.Budget.HasWaiters);
         if (shortage != default)
         {

@@ -20,6 +20,7 @@ public abstract class TransportLayer
     // TCP_QUICKACK, for which .NET has no name.
     private const int QuickAckOption = 12;
     private const int SegmentBytesOption = 2;
+    private const int WindowBytesMaxOption = 10;
     private const int UnsentBytesMaxOption = 25;
 
     /// <summary>Takes over a connected socket.</summary>
@@ -125,8 +126,7 @@ public abstract class TransportLayer
     }
 
     /// <summary>Bounds what the kernel holds for this socket. Does nothing on other systems than Linux.</summary>
-    /// <param name="receivedBytes">Of what has arrived. With 0 the buffer stays as it is, since the kernel never sizes
-    /// one again that was set.</param>
+    /// <param name="receivedBytes">Of what has arrived. With 0 the buffer stays as it is.</param>
     /// <param name="unsentBytes">Of what waits to be sent; 0 for no bound. What is on its way does not count, so a
     /// distant consumer is no slower for it.</param>
     internal void LimitKernelBuffers(int receivedBytes, int unsentBytes)
@@ -144,6 +144,10 @@ public abstract class TransportLayer
                 // The kernel doubles the value. A sender whose segments do not fit would wait 200 ms for each.
                 Socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, SegmentBytesOption, value);
                 Socket.ReceiveBufferSize = Math.Max(receivedBytes / 2, 2 * BitConverter.ToInt32(value));
+
+                // Older kernels keep the window that the buffer had when the connection began.
+                BitConverter.TryWriteBytes(value, Socket.ReceiveBufferSize);
+                Socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, WindowBytesMaxOption, value);
             }
 
             BitConverter.TryWriteBytes(value, unsentBytes);

@@ -45,18 +45,6 @@ internal ref struct BoundedOutput
         return _destination.GetSpan(Math.Max(size, 1))[..size];
     }
 
-    /// <summary>The destination itself, for a library that writes exactly so many bytes to it.</summary>
-    public IBufferWriter<byte> Lend(int size)
-    {
-        if (size > LeftBytes)
-        {
-            ThrowTooLarge();
-        }
-
-        _written += size;
-        return _destination;
-    }
-
     /// <summary>Takes <paramref name="count"/> bytes of the last chunk as written.</summary>
     public void Advance(int count)
     {

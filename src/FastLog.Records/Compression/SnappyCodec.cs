@@ -13,9 +13,6 @@ internal sealed class SnappyCodec : BlockCodec
     private const int BlockSizeBytes = 32 * 1024;
     private const int BlockLengthBytes = sizeof(int);
 
-    /// <summary>A copy of three bytes yields at most 64: no block unpacks to more than 22 times its size.</summary>
-    private const int ExpansionMax = 22;
-
     /// <summary>Magic, then version 1 and lowest compatible version 1, both i32.</summary>
     private static ReadOnlySpan<byte> XerialHeader =>
         [0x82, (byte)'S', (byte)'N', (byte)'A', (byte)'P', (byte)'P', (byte)'Y', 0, 0, 0, 0, 1, 0, 0, 0, 1];
@@ -43,7 +40,7 @@ internal sealed class SnappyCodec : BlockCodec
     {
         if (!source.StartsWith(XerialMagic))
         {
-            DecompressBlock(source, ref output);
+            SnappyBlock.Decompress(source, ref output);
             return;
         }
 
@@ -67,36 +64,8 @@ internal sealed class SnappyCodec : BlockCodec
                 throw new RecordFormatException($"A snappy stream has a block of {length} bytes where {source.Length} are left.");
             }
 
-            DecompressBlock(source[..length], ref output);
+            SnappyBlock.Decompress(source[..length], ref output);
             source = source[length..];
-        }
-    }
-
-    private static unsafe void DecompressBlock(ReadOnlySpan<byte> block, ref BoundedOutput output)
-    {
-        // The declared length is believed only as far as the bytes there could bear it out.
-        if (!Varint.TryReadUnsigned(block, out uint length, out _) || length > (ulong)block.Length * ExpansionMax)
-        {
-            throw new RecordFormatException("A snappy block is corrupt.");
-        }
-
-        // Only this overload unpacks in place. The others take a second buffer from a pool that no limit counts.
-        var destination = output.Lend(int.CreateSaturating(length));
-        fixed (byte* start = block)
-        {
-            var memory = PinnedSpanMemory.Borrow(start, block.Length);
-            try
-            {
-                Snappy.Decompress(memory.Sequence, destination);
-            }
-            catch (InvalidDataException)
-            {
-                throw new RecordFormatException("A snappy block is corrupt.");
-            }
-            finally
-            {
-                memory.Return();
-            }
         }
     }
 }

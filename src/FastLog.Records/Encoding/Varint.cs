@@ -88,18 +88,6 @@ public static class Varint
         return TryReadUnsignedLongLonger(source, out value, out bytesRead);
     }
 
-    /// <summary>Writes a zigzag varint; false when <paramref name="destination"/> is too short.</summary>
-    public static bool TryWriteInt(Span<byte> destination, int value, out int bytesWritten) =>
-        TryWriteUnsignedLong(destination, ZigZag(value), out bytesWritten);
-
-    /// <summary>Writes a zigzag varint; false when <paramref name="destination"/> is too short.</summary>
-    public static bool TryWriteLong(Span<byte> destination, long value, out int bytesWritten) =>
-        TryWriteUnsignedLong(destination, ZigZag(value), out bytesWritten);
-
-    /// <summary>Writes an unsigned varint; false when <paramref name="destination"/> is too short.</summary>
-    public static bool TryWriteUnsigned(Span<byte> destination, uint value, out int bytesWritten) =>
-        TryWriteUnsignedLong(destination, value, out bytesWritten);
-
     /// <summary>Writes an unsigned varint; false when <paramref name="destination"/> is too short.</summary>
     public static bool TryWriteUnsignedLong(Span<byte> destination, ulong value, out int bytesWritten)
     {
@@ -133,9 +121,6 @@ public static class Varint
 
     /// <summary>Writes a zigzag varint and returns its size; <see cref="ArgumentException"/> when it does not fit.</summary>
     public static int WriteLong(Span<byte> destination, long value) => WriteUnsignedLong(destination, ZigZag(value));
-
-    /// <summary>Writes an unsigned varint and returns its size; <see cref="ArgumentException"/> when it does not fit.</summary>
-    public static int WriteUnsigned(Span<byte> destination, uint value) => WriteUnsignedLong(destination, value);
 
     /// <summary>Writes an unsigned varint and returns its size; <see cref="ArgumentException"/> when it does not fit.</summary>
     public static int WriteUnsignedLong(Span<byte> destination, ulong value) =>

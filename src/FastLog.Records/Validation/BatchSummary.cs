@@ -15,9 +15,6 @@ public struct BatchSummary
     /// <summary>Offset delta of the first record that has <see cref="MaxTimestamp"/>; the last offset delta when not walked or with <see cref="TimestampType.LogAppendTime"/>.</summary>
     public int OffsetDeltaOfMaxTimestamp { get; internal set; }
 
-    /// <summary>Whether a record has no key, which compacted topics refuse.</summary>
-    public readonly bool HasNullKey => NullKeysCount > 0;
-
     /// <summary>Records without a key.</summary>
     public int NullKeysCount { get; internal set; }
 

@@ -2,7 +2,7 @@ using FastLog.Protocol;
 
 namespace FastLog.Replication.Partitions;
 
-/// <summary>Waits for the outcome of <see cref="Partition.Replicate"/>, under the rules of every waiter.</summary>
+/// <summary>Waits for the outcome of <see cref="Partition.Settle"/>, under the rules of every waiter.</summary>
 public abstract class PendingWrite : IOffsetWaiter
 {
     internal bool IsAcksAll { get; set; }

@@ -23,7 +23,10 @@ internal static partial class PemText
             if (entry.Label.EndsWith("CERTIFICATE", StringComparison.Ordinal))
             {
                 // OpenSSL's TRUSTED CERTIFICATE has more behind the certificate.
-                AsnDecoder.TryReadEncodedValue(entry.Bytes, AsnEncodingRules.BER, out _, out _, out _, out var length);
+                var length = AsnDecoder.TryReadEncodedValue(
+                    entry.Bytes, AsnEncodingRules.BER, out _, out _, out _, out var readBytes)
+                    ? readBytes
+                    : throw new CryptographicException("a certificate in it is damaged");
                 found.AppendLine(PemEncoding.WriteString("CERTIFICATE", entry.Bytes.AsSpan(0, length)));
             }
             else if (entry.Label.EndsWith("PRIVATE KEY", StringComparison.Ordinal))
@@ -39,6 +42,6 @@ internal static partial class PemText
     private static partial Regex Comment();
 
     // The library passes over an entry that it cannot read, so it is given one entry at a time.
-    [GeneratedRegex("(?=-----BEGIN )|(?<!-)(?=-{1,4}BEGIN )")]
+    [GeneratedRegex("(?=-----BEGIN)|(?<!-)(?=-{1,4}BEGIN)")]
     private static partial Regex Start();
 }

@@ -41,15 +41,16 @@ public sealed class StoredAppendTimes(DirectoryResources resources, string direc
             // Batches that the file lacks came within a step after it was written, or a checkpoint would have written
             // it again. If another broker has written them since, this mark is too early, and their timestamps count.
             var latestMs = Math.Min(stored.WrittenMs + StepMs, resources.NowMs);
+            var isRecent = _exists && resources.NowMs - latestMs < resources.ProducerIdExpirationMs;
             _logs = [];
             foreach (var partition in found)
             {
                 var (topicId, times) = stored.Logs.GetValueOrDefault(partition, (Guid.Empty, new AppendTimes()));
-                if (_exists)
+                if (isRecent)
                 {
                     times.Note(recoveryPoints[partition], latestMs, resources.ProducerIdExpirationMs);
                 }
-                else
+                else if (recoveryPoints[partition] > times.EndOffset)
                 {
                     times.NoteUntimed(recoveryPoints[partition]);
                 }

@@ -19,7 +19,8 @@ public sealed partial class LogDirectory
     public long HighWatermarkOfAbsent(TopicPartition partition) =>
         Checkpoints.HighWatermarks.Absent.GetValueOrDefault(partition);
 
-    /// <summary>The same, and on the disk at once: for logs that may come back under the same topic id.</summary>
+    /// <summary>These logs are not missed: they were deleted, lie elsewhere or are made anew. That is on the disk at
+    /// once, because they may come back under the same topic id.</summary>
     public void ForgetStoredDurably(IEnumerable<TopicPartition> partitions) => Guarded(() =>
     {
         foreach (var partition in partitions)

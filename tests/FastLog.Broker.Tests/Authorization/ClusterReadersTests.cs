@@ -19,15 +19,16 @@ public sealed class ClusterReadersTests(GuardedBroker guarded) : IClassFixture<G
         guarded.Allow(new AclBinding(
             AclResourceType.Cluster, AclBinding.ClusterName, AclPatternType.Literal, "User:prometheus", "127.0.0.1",
             AclOperation.Describe, AclPermissionType.Allow));
-        var find = guarded.Broker.Server.FindReadingRight!;
+        var readers = guarded.Broker.Server.Readers!;
 
-        Assert.Equal(ReadingRight.Allowed, await find("prometheus", "right", IPAddress.Loopback));
-        Assert.Equal(ReadingRight.Forbidden, await find("prometheus", "right", IPAddress.Parse("10.0.0.1")));
-        Assert.Equal(ReadingRight.Unknown, await find("prometheus", "wrong", IPAddress.Loopback));
-        Assert.Equal(ReadingRight.Unknown, await find("nobody", "right", IPAddress.Loopback));
-        Assert.Equal(ReadingRight.Forbidden, await find("bob", "b", IPAddress.Loopback));
+        Assert.Equal(ReadingRight.Allowed, await readers.CheckAsync("prometheus", "right", null, IPAddress.Loopback));
+        Assert.Equal(
+            ReadingRight.Forbidden, await readers.CheckAsync("prometheus", "right", null, IPAddress.Parse("10.0.0.1")));
+        Assert.Equal(ReadingRight.Unknown, await readers.CheckAsync("prometheus", "wrong", null, IPAddress.Loopback));
+        Assert.Equal(ReadingRight.Unknown, await readers.CheckAsync("nobody", "right", null, IPAddress.Loopback));
+        Assert.Equal(ReadingRight.Forbidden, await readers.CheckAsync("bob", "b", null, IPAddress.Loopback));
         // A super user here.
-        Assert.Equal(ReadingRight.Allowed, await find(null, "", IPAddress.Loopback));
+        Assert.Equal(ReadingRight.Allowed, await readers.CheckAsync(null, "", null, IPAddress.Loopback));
     }
 
     [Fact]
@@ -35,7 +36,7 @@ public sealed class ClusterReadersTests(GuardedBroker guarded) : IClassFixture<G
     {
         await using var open = await TestBroker.StartAsync();
 
-        Assert.Null(open.Server.FindReadingRight);
+        Assert.Null(open.Server.Readers);
     }
 
     [Theory]
@@ -53,13 +54,13 @@ public sealed class ClusterReadersTests(GuardedBroker guarded) : IClassFixture<G
                 : [$"authorizer.class.name={authorizer}", "super.users=User:alice;User:ANONYMOUS"],
         ];
         await using var broker = await TestBroker.StartAsync(properties);
-        var find = broker.Server.FindReadingRight!;
+        var readers = broker.Server.Readers!;
 
-        Assert.Equal(ReadingRight.Allowed, await find("alice", "right", IPAddress.Loopback));
-        Assert.Equal(ReadingRight.Unknown, await find("alice", "wrong", IPAddress.Loopback));
-        Assert.Equal(ReadingRight.Unknown, await find(null, "", IPAddress.Loopback));
+        Assert.Equal(ReadingRight.Allowed, await readers.CheckAsync("alice", "right", null, IPAddress.Loopback));
+        Assert.Equal(ReadingRight.Unknown, await readers.CheckAsync("alice", "wrong", null, IPAddress.Loopback));
+        Assert.Equal(ReadingRight.Unknown, await readers.CheckAsync(null, "", null, IPAddress.Loopback));
         await broker.RestartAsync([.. properties, "http.metrics.anonymous=true"]);
-        Assert.Null(broker.Server.FindReadingRight);
+        Assert.Null(broker.Server.Readers);
     }
 
     private void AddUser(string name, string password)

@@ -44,12 +44,14 @@ public sealed class SmallMemoryTests
         }
     }
 
-    [Fact]
-    public async Task A_restore_brings_back_a_limit_on_batches_that_the_memory_cannot_serve()
+    [Theory]
+    [InlineData("fastlog-restore")]
+    [InlineData("old->new|MirrorSourceConnector|replication-target-admin")]
+    public async Task A_copy_brings_along_a_limit_on_batches_that_the_memory_cannot_serve(string clientId)
     {
         using var scratch = new ScratchDirectory(isInMemory: true);
         await using var host = await StartAsync(scratch, "socket.request.max.bytes", "4259840");
-        using var client = new TestClient(host.Server.EndPoints[0].EndPoint) { ClientId = "fastlog-restore" };
+        using var client = new TestClient(host.Server.EndPoints[0].EndPoint) { ClientId = clientId };
         var request = new CreateTopicsRequest();
         var topic = request.Topics.Add();
         (topic.Name, topic.NumPartitions, topic.ReplicationFactor) = ("t", 1, 1);

@@ -100,7 +100,7 @@ public sealed class OffsetRulesTests
         _shard.Assign(_shard.Meet(request));
         Assert.True(_shard.Group.IsSubscribedTo("w"));
         Assert.Null(_shard.Group.OffsetExpiresFromMs("w", 1));
-        Assert.False(_shard.Group.IsConvertible);
+        Assert.NotNull(_shard.Group.WhyNotConvertible);
     }
 
     [Fact]
@@ -171,14 +171,14 @@ public sealed class OffsetRulesTests
         var assignment = sync.Assignments.Add();
         (assignment.MemberId, assignment.Assignment) = (ids[0], Assignment("t", 0, 1));
         _shard.Sync(sync);
-        Assert.True(_shard.Group.IsConvertible);
+        Assert.Null(_shard.Group.WhyNotConvertible);
         Assert.Equal(ids.Order(), _shard.Group.Members.Select(static member => member.ToData().Id).Order());
 
         // One that hands in what nobody can read.
         var leader = _shard.Join(Join(ids[0]));
         _shard.Join(Join(ids[1]));
         _shard.Sync(Sync(ids[0], leader.Response.GenerationId, null, (ids[0], "?")));
-        Assert.False(_shard.Group.IsConvertible);
+        Assert.NotNull(_shard.Group.WhyNotConvertible);
     }
 
     private ErrorCode Commit(string memberId, int generation, string? instanceId = null)

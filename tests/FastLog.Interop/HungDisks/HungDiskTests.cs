@@ -10,6 +10,9 @@ public sealed class HungDiskTests(ITestOutputHelper output)
     [Fact(Explicit = true)]
     public async Task All_clients_go_on_while_either_data_disk_of_the_active_controller_is_frozen()
     {
+        Needs.That(
+            Environment.GetEnvironmentVariable("FASTLOG_TEST_FREEZES") == "1",
+            "It freezes file systems, so only a plain --long runs it, or FASTLOG_TEST_FREEZES=1.");
         await using var devices = new LoopDevices();
         await using var stand = await DiskStand.StartAsync(devices);
         await using var traffic = await stand.StartTrafficAsync();

@@ -142,6 +142,17 @@ public sealed class LiveBrokerConfigTests
         Assert.Empty(Reload("log.retention.hours=2"));
     }
 
+    [Fact]
+    public void A_reload_judges_the_size_of_batches_only_if_it_has_changed()
+    {
+        static BrokerConfig Of(string bytes) =>
+            BrokerConfig.Parse(ServerProperties.Empty.With([$"message.max.bytes={bytes}"]), "localhost").Config;
+        var live = new LiveBrokerConfig(Of("200000000"));
+
+        Assert.Empty(live.Reload(_cluster.Image, Of("200000000")));
+        Assert.Throws<ConfigException>(() => live.Reload(_cluster.Image, Of("300000000")));
+    }
+
     private IReadOnlyList<ConfigChange> Reload(params string[] properties) =>
         _live.Reload(_cluster.Image, BrokerConfig.Parse(ServerProperties.Empty.With(properties), "localhost").Config);
 

@@ -60,6 +60,7 @@ public sealed class CertificateStoresTests : IDisposable
 
     [Theory]
     [InlineData("-----", "---")]
+    [InlineData("BEGIN ", "BEGIN")]
     [InlineData("-----\nM", "-----\nComment: a-b\n\nM")]
     [InlineData("-----\nM", "-----\n")]
     public void A_damaged_certificate_beside_a_sound_one_is_not_passed_over(string part, string saved)

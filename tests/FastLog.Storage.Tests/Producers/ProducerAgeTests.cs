@@ -344,6 +344,24 @@ public sealed class ProducerAgeTests
     }
 
     [Fact]
+    public async Task A_retry_is_recognized_after_a_rollback_of_weeks_and_a_second_upgrade()
+    {
+        var stand = new LogStand();
+        Write(stand, firstId: 0, 1, LongAgoMs);
+        stand.Directory.CheckpointRecoveryPoints();
+        var file = FileOf(stand);
+        var before = file.ReadBytes();
+        stand.Clock.NowMs += 14 * Day;
+        Write(stand, firstId: 1, 1, LongAgoMs);
+        await stand.Directory.DisposeAsync();
+        file.WriteBytes(before);
+
+        stand.Start();
+
+        Assert.True(stand.Append(Batch(1, LongAgoMs)).IsDuplicate);
+    }
+
+    [Fact]
     public void The_first_version_of_the_file_is_read()
     {
         var stand = new LogStand();

@@ -39,7 +39,8 @@ internal static class IssuerAnswer
         }
     }
 
-    private static JsonDocument Parse(byte[] body) => JsonDocument.Parse(new MemoryStream(body));
+    private static JsonDocument Parse(byte[] body) =>
+        JsonDocument.Parse(new StreamReader(new MemoryStream(body)).ReadToEnd());
 
     private static string? Find(JsonDocument answer, string name) =>
         answer.RootElement.ValueKind == JsonValueKind.Object && answer.RootElement.TryGetProperty(name, out var value)
