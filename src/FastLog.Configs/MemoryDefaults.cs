@@ -39,7 +39,10 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
 
     // What a connection holds beside the shares of TrafficShares: its objects and its smallest buffers.
     private const long PlainConnectionBytes = 24 * KiB;
-    private const long CostlyConnectionBytes = 64 * KiB;
+    private const long CrampedConnectionBytes = 64 * KiB;
+
+    // Most of this is OpenSSL's, and has to fit beside the heap.
+    private const long TlsConnectionBytes = 128 * KiB;
 
     // From here on, the limit of open files is what bounds connections.
     private const long ConnectionsCountMax = 65_536;
@@ -174,8 +177,10 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
         var chosen = rows.Where(row => row.Value != NumberOf(BrokerConfigDefinitions.Catalog[row.Key].Default))
             .ToDictionary(row => row.Key, row => row.Value.ToString(CultureInfo.InvariantCulture));
         Lower(chosen, QueuedKey, _traffic.QueuedBytes);
-        var isCostly = memoryBytes < RoomyBytes || config.Listeners.Any(one => one.SecurityProtocol.UsesTls());
-        var connectionsCount = _traffic.ConnectionsBytes / (isCostly ? CostlyConnectionBytes : PlainConnectionBytes);
+        var connectionBytes = config.Listeners.Any(one => one.SecurityProtocol.UsesTls()) ? TlsConnectionBytes
+            : memoryBytes < RoomyBytes ? CrampedConnectionBytes
+            : PlainConnectionBytes;
+        var connectionsCount = _traffic.ConnectionsBytes / connectionBytes;
         if (connectionsCount < ConnectionsCountMax)
         {
             Lower(chosen, ConnectionsKey, connectionsCount);

@@ -100,7 +100,7 @@ public sealed class MemoryDefaultsTests
 
     [Theory]
     [InlineData(1024, "", 5461)]
-    [InlineData(1024, "listeners=SSL://:9093\nssl.keystore.location=/a.pem", 2048)]
+    [InlineData(1024, "listeners=SSL://:9093\nssl.keystore.location=/a.pem", 1024)]
     [InlineData(4096, "", 21_845)]
     public void Connections_follow_the_memory(long memoryMiB, string text, int count)
     {

@@ -72,9 +72,12 @@ public sealed class RepackingMemoryTests
         var batch = TestBatch.Around(records, count: 1);
         using var reencoder = new BatchReencoder();
 
-        var error = reencoder.Reencode(
-            new(batch), TestBatch.Header(batch), target, level: null, renumbers: false, MiB, out var repacked);
+        var header = TestBatch.Header(batch);
 
+        var beside = reencoder.Reencode(new(batch), header, target, null, false, MiB, isLarge: false, out _);
+        var error = reencoder.Reencode(new(batch), header, target, null, false, MiB, isLarge: true, out var repacked);
+
+        Assert.Equal(BatchError.DecompressedTooLarge, beside);
         Assert.Equal(BatchError.None, error);
         Assert.True(SequenceMarshal.TryGetArray(repacked, out var held));
         Assert.InRange(held.Array!.Length, held.Count, Math.Max(ScratchArrays.SmallBytesMax, 4 * held.Count));

@@ -292,8 +292,10 @@ async def slow_down_follower():
 
 
 def own_memory_mib():
-    with open(f"/proc/{PID}/status", encoding="ascii") as status:
-        return next((int(line.split()[1]) // KIB for line in status if line.startswith("RssAnon")), 0)
+    """With its compiled code, which is shared memory, and without what it has offered back to the kernel."""
+    with open(f"/proc/{PID}/smaps_rollup", encoding="ascii") as lines:
+        kib = {line.split(":")[0]: int(line.split()[1]) for line in lines if line.endswith("kB\n")}
+    return (kib.get("Anonymous", 0) + kib.get("Pss_Shmem", 0) - kib.get("LazyFree", 0)) // KIB
 
 
 def sockets_mib():

@@ -27,8 +27,11 @@ public sealed class BatchReencoder : IDisposable
     /// <param name="level">Its effort, null for the default.</param>
     /// <param name="renumbers">Whether to number the records 0, 1, 2 and so on, which they are not.</param>
     /// <param name="sizeMaxBytes">Most bytes that the new batch may have.</param>
+    /// <param name="isLarge">False packs beside other threads, within the common size. True packs one batch at a time,
+    /// up to the largest size.</param>
     /// <param name="reencoded">The new batch, valid until <see cref="Release"/> or the next call.</param>
-    /// <returns>None, or DecompressedTooLarge when it would be larger than allowed, plain or packed.</returns>
+    /// <returns>None, or DecompressedTooLarge when it would be larger than allowed, plain or packed. Unless it is
+    /// large, also when all CPUs pack already.</returns>
     public BatchError Reencode(
         in ReadOnlySequence<byte> batch,
         in RecordBatchHeader header,
@@ -36,6 +39,7 @@ public sealed class BatchReencoder : IDisposable
         int? level,
         bool renumbers,
         int sizeMaxBytes,
+        bool isLarge,
         out ReadOnlySequence<byte> reencoded)
     {
         reencoded = default;
@@ -43,7 +47,7 @@ public sealed class BatchReencoder : IDisposable
         var error = BatchError.DecompressedTooLarge;
         try
         {
-            if (Interlocked.Increment(ref _packingCount) <= Environment.ProcessorCount)
+            if (Interlocked.Increment(ref _packingCount) <= Environment.ProcessorCount && !isLarge)
             {
                 error = Pack(batch, header, target, level, renumbers, Unpacking.SideBySideBytesMax, sizeMaxBytes);
                 _plain.Release();
@@ -56,7 +60,7 @@ public sealed class BatchReencoder : IDisposable
             Interlocked.Decrement(ref _packingCount);
         }
 
-        if (error == BatchError.DecompressedTooLarge && _packed.WrittenCount == 0)
+        if (isLarge)
         {
             lock (Unpacking.OneAtATime)
             {

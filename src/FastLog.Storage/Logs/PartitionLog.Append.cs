@@ -144,6 +144,30 @@ public sealed partial class PartitionLog
         int leaderEpoch,
         Reach reach)
     {
+        if (TryAppendReencoded(records, admission, reencoding, leaderEpoch, reach, isLarge: false, out var result)
+            || reach == Reach.Memory)
+        {
+            return result;
+        }
+
+        // A large batch keeps its buffer while it waits for the disk, so only one of the disk's threads has one.
+        lock (Set.Store.Resources.LargeRepacking)
+        {
+            TryAppendReencoded(records, admission, reencoding, leaderEpoch, reach, isLarge: true, out result);
+            return result;
+        }
+    }
+
+    /// <returns>False when the batch has to be packed as a large one.</returns>
+    private bool TryAppendReencoded(
+        in ReadOnlySequence<byte> records,
+        in BatchAdmission admission,
+        BatchReencoding reencoding,
+        int leaderEpoch,
+        Reach reach,
+        bool isLarge,
+        out AppendResult? result)
+    {
         LogConfig config = Config;
         BatchReencoder reencoder = _reencoder ??= new BatchReencoder();
         try
@@ -155,9 +179,17 @@ public sealed partial class PartitionLog
                 config.CompressionLevelOf(reencoding.Target),
                 reencoding.Renumbers,
                 config.MaxMessageBytes,
+                isLarge,
                 out ReadOnlySequence<byte> reencoded);
+            if (error == BatchError.DecompressedTooLarge && !isLarge)
+            {
+                result = null;
+                return false;
+            }
+
             BatchAdmission final = admission.AfterReencoding(error, reencoded, config);
-            return TryAppend(reencoded, final, AppendOrigin.Client, leaderEpoch, reach);
+            result = TryAppend(reencoded, final, AppendOrigin.Client, leaderEpoch, reach);
+            return true;
         }
         finally
         {

@@ -42,6 +42,9 @@ public sealed class DirectoryResources
     /// <summary>Where appends may be gathered; null when they must be written at once.</summary>
     public TailCache? TailCache { get; }
 
+    /// <summary>Held while a large batch is packed with another codec and written.</summary>
+    public Lock LargeRepacking { get; } = new();
+
     public required OpenSegmentFiles OpenFiles { get; init; }
 
     public required Writeback Writeback { get; init; }
