@@ -19,6 +19,8 @@ export Features=run-nullable-analysis=never
 
 # A file is new if it was added after this commit. An old file that is moved stays old.
 readonly rules_since=bf78679ad71efdcccc1ba885ba109364e21f0264
+# A folder keeps the namespaces that it had in this commit.
+readonly namespaces_since=1d5f4f56e47cae87105d55d83fd4ef095dc08541
 # The code style rules that .editorconfig sets. Unnamed, all that the SDK suggests would run too.
 readonly rules=(IDE0007 IDE0011 IDE0040 IDE0065 IDE0161 IDE1006 IDE2003)
 # A line for each file that was clean. Only the rule for var looks beyond a file, at the types that others return.
@@ -129,7 +131,7 @@ stray_namespaces() {
     [[ $path == docs/* || $path != */*/*/* ]] && continue
     below=${below%/*}
     [[ $namespace == *".${below//\//.};" ]] && continue
-    grep -lxF "$namespace" "${path%/*}"/*.cs | grep -qvxFf <(printf '%s\n' "${new[@]}") ||
+    git grep -qFe "$namespace" "$namespaces_since" -- ":(glob)${path%/*}/*.cs" ||
       echo "$path: the namespace does not end in .${below//\//.}, as the folder says"
   done
 }

@@ -11,7 +11,7 @@ public sealed class FolderLayerTests
 {
     private const string Storage = "Values Disk Disk/Portable < Epochs Producers Transactions"
         + " < Checkpoints Gathering Resources Segments < Compaction < Recovery < Parts"
-        + " < Repair Uploads Flushing < Logs < Inspection < Cleaning Directories < .";
+        + " < Repair Uploads Flushing < Logs < Inspection < Cleaning Directories";
 
     private const string Metadata = ". < Images < Configs Credentials < Control";
 

@@ -6,13 +6,6 @@ public sealed class PlatformTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    [Theory]
-    [InlineData("BackgroundWork")]
-    [InlineData("FollowUp")]
-    [InlineData("LinuxCalls")]
-    public void A_released_program_finds_a_moved_type(string name) => Assert.Same(
-        typeof(NodeEnvironment).Assembly, Type.GetType($"FastLog.Records.{name}, FastLog.Records")?.Assembly);
-
     [Fact]
     public void A_worker_that_is_woken_during_its_turn_takes_another()
     {

@@ -28,7 +28,7 @@ internal static class SnappyBlock
     /// <summary>Unpacks one block; <see cref="RecordFormatException"/> when it is not one.</summary>
     public static void Decompress(ReadOnlySpan<byte> source, ref BoundedOutput destination)
     {
-        if (!Varint.TryReadUnsigned(source, out uint plainLength, out int position))
+        if (!Varint.TryReadUnsigned(source, out var plainLength, out var position))
         {
             ThrowCorrupt();
         }
@@ -39,14 +39,14 @@ internal static class SnappyBlock
             ThrowCorrupt();
         }
 
-        Span<byte> output = destination.GetSpan((int)plainLength);
-        int written = 0;
+        var output = destination.GetSpan((int)plainLength);
+        var written = 0;
         while (position < source.Length)
         {
             int tag = source[position++];
             if ((tag & 3) == LiteralTag)
             {
-                int length = ReadLiteralLength(source, tag, ref position);
+                var length = ReadLiteralLength(source, tag, ref position);
                 if (length > source.Length - position || length > output.Length - written)
                 {
                     ThrowCorrupt();
@@ -58,7 +58,7 @@ internal static class SnappyBlock
             }
             else
             {
-                int length = ReadCopy(source, tag, ref position, out int distance);
+                var length = ReadCopy(source, tag, ref position, out var distance);
                 if (distance <= 0 || distance > written || length > output.Length - written)
                 {
                     ThrowCorrupt();
@@ -80,20 +80,20 @@ internal static class SnappyBlock
     // Up to 60 bytes the tag holds the length less one; above, it says in how many bytes the length follows.
     private static int ReadLiteralLength(ReadOnlySpan<byte> source, int tag, ref int position)
     {
-        int code = tag >> 2;
+        var code = tag >> 2;
         if (code < 60)
         {
             return code + 1;
         }
 
-        int sizeBytes = code - 59;
+        var sizeBytes = code - 59;
         if (sizeBytes > source.Length - position)
         {
             ThrowCorrupt();
         }
 
         uint lengthLessOne = 0;
-        for (int i = 0; i < sizeBytes; i++)
+        for (var i = 0; i < sizeBytes; i++)
         {
             lengthLessOne |= (uint)source[position + i] << (8 * i);
         }
@@ -109,8 +109,8 @@ internal static class SnappyBlock
 
     private static int ReadCopy(ReadOnlySpan<byte> source, int tag, ref int position, out int distance)
     {
-        int kind = tag & 3;
-        int distanceBytes = kind == CopyNearTag ? 1 : kind == CopyFarTag ? 2 : 4;
+        var kind = tag & 3;
+        var distanceBytes = kind == CopyNearTag ? 1 : kind == CopyFarTag ? 2 : 4;
         if (distanceBytes > source.Length - position)
         {
             ThrowCorrupt();
@@ -151,18 +151,18 @@ internal static class SnappyBlock
     // An overlapping copy repeats the last bytes: strides must not be longer than the distance they reach back.
     private static void CopyWithin(Span<byte> output, int written, int distance, int length)
     {
-        Span<byte> to = output[written..];
+        var to = output[written..];
         ReadOnlySpan<byte> from = output[(written - distance)..];
         if (distance >= StrideBytes && to.Length >= length + StrideBytes)
         {
-            for (int i = 0; i < length; i += StrideBytes)
+            for (var i = 0; i < length; i += StrideBytes)
             {
                 Vector128.Create(from[i..]).CopyTo(to[i..]);
             }
         }
         else if (distance >= sizeof(ulong) && to.Length >= length + sizeof(ulong))
         {
-            for (int i = 0; i < length; i += sizeof(ulong))
+            for (var i = 0; i < length; i += sizeof(ulong))
             {
                 MemoryMarshal.Write(to[i..], MemoryMarshal.Read<ulong>(from[i..]));
             }
@@ -173,7 +173,7 @@ internal static class SnappyBlock
         }
         else
         {
-            for (int i = 0; i < length; i++)
+            for (var i = 0; i < length; i++)
             {
                 to[i] = from[i];
             }

@@ -28,9 +28,10 @@ public static partial class IsoDuration
             : 0;
     }
 
+    // Java refuses a T that nothing follows, but not a t.
     [GeneratedRegex(
-        @"\A[-+]?P(?=.)((?<d>[-+]?[0-9]{1,19})D)?(T(?=.)((?<h>[-+]?[0-9]{1,19})H)?((?<m>[-+]?[0-9]{1,19})M)?"
-        + @"((?<s>[-+]?[0-9]{1,19}([.,][0-9]{0,9})?)S)?)?\z",
+        @"\A[-+]?P(?=.*[0-9])((?<d>[-+]?[0-9]{1,19})D)?(T((?<h>[-+]?[0-9]{1,19})H)?((?<m>[-+]?[0-9]{1,19})M)?"
+        + @"((?<s>[-+]?[0-9]{1,19}([.,][0-9]{0,9})?)S)?)?(?<!(?-i:T))\z",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Pattern();
 }

@@ -152,10 +152,8 @@ public sealed class LogProducers(SegmentSet set, ProducerStateTable loaded, Appe
     /// <returns>How many were forgotten.</returns>
     public int ExpireProducers(long expirationMs, long endOffset = long.MaxValue)
     {
-        using (set.InMemory())
-        {
-            return _producers.Expire(times.Expire(set.NowMs, expirationMs).Below(endOffset));
-        }
+        using var memory = set.InMemory();
+        return _producers.Expire(times.Expire(set.NowMs, expirationMs).Below(endOffset));
     }
 
     /// <summary>

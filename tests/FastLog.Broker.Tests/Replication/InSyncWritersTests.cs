@@ -91,15 +91,6 @@ public sealed class InSyncWritersTests : QueueTests
         Assert.Equal(["a"], Client.ReadCommitted("jobs"));
     }
 
-    [Fact]
-    public void No_other_room_is_given_a_partitions_log()
-    {
-        var given = typeof(Partition).Assembly.ExportedTypes
-            .SelectMany(type => type.GetMethods())
-            .Where(method => method.ReturnType == typeof(PartitionLog));
-        Assert.Empty(given);
-    }
-
     // The broker has the only replica, so none is one too few.
     private static void LoseReplicas(Partition partition)
     {

@@ -144,11 +144,12 @@ public sealed class TopicPatternFuzzTests
 
     private static int NamesWithin(TopicPattern pattern, IReadOnlyList<string> names)
     {
-        var matcher = pattern.NewMatcher();
+        var left = 20_000_000L;
         return names.TakeWhile(name =>
         {
+            var matcher = pattern.NewMatcher();
             matcher.Matches(name);
-            return matcher.StepsCount <= 20_000_000;
+            return (left -= matcher.StepsCount) >= 0;
         }).Count();
     }
 }

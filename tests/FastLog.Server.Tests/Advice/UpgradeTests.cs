@@ -44,9 +44,16 @@ public sealed class UpgradeTests
         await RegisterWithoutSchemasAsync(cluster, 2);
 
         Assert.Contains(advice, await cluster.RegisterAsync(1));
-        await (advice == "upgrade it"
-            ? cluster.RestartAsync(2)
-            : cluster.RunAsync("cluster reassign --topic _schemas --replicas 1 --execute --wait"));
+        if (advice == "upgrade it")
+        {
+            await cluster.RestartAsync(2);
+        }
+        else
+        {
+            // Or the controller would give the internal topic its second replica back at once.
+            await cluster.RunAsync("cluster cordon 2");
+            await cluster.RunAsync("cluster reassign --topic _schemas --replicas 1 --execute --wait");
+        }
 
         await Wait.UntilAsync(async () => (await cluster.RegisterAsync(1)).Contains("\"id\":1"));
         await cluster.UntilHealthyAsync(recordsCount: 0);

@@ -29,5 +29,5 @@ public sealed class YamlTextTests
     [InlineData("line\n", "line\\n")]
     [InlineData("\"\\\U0001F600", "\\\"\\\\\\U0001F600")]
     public void A_string_that_would_mean_something_else_is_quoted(string text, string quoted) =>
-        Assert.Equal($"\"{quoted}\"", YamlText.Of(JsonSerializer.SerializeToElement(text)));
+        Assert.Equal($"- \"{quoted}\"", YamlText.Of(JsonSerializer.SerializeToElement(new[] { text })));
 }
