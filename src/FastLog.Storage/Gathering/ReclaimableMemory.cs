@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
+using FastLog.Records;
 
 namespace FastLog.Storage.Gathering;
 
