@@ -79,14 +79,17 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
         ("log.flush.journal.bytes", 8),
     ];
 
-    private readonly TrafficShares _traffic = TrafficShares.OfMemory(memoryBytes);
-
     /// <summary>The most that the garbage collector's heap may take.</summary>
     public long HeapBytes => Math.Clamp(memoryBytes - BesideHeapBytes, memoryBytes / 2, memoryBytes / 4 * 3);
 
     /// <summary>The most that a thread unpacks of a batch beside other threads. Four times as much is kept for each
     /// CPU.</summary>
-    public long CommonUnpackedBytes => Math.Max(64 * KiB, _traffic.ScratchBytes / 4 / cpusCount);
+    public long CommonUnpackedBytes => Math.Max(64 * KiB, Traffic.ScratchBytes / 4 / cpusCount);
+
+    // Traffic lives in the heap, which is three quarters of the memory. Where it is less, so are the shares.
+    private long TrafficMemoryBytes => Math.Min(memoryBytes, HeapBytes * 4 / 3);
+
+    private TrafficShares Traffic => TrafficShares.OfMemory(TrafficMemoryBytes);
 
     /// <summary>How many topics, partitions and other entries one request may have.</summary>
     public long RequestEntriesFor(BrokerConfig config) => RequestBytesFor(config) / RequestBytesPerEntry;
@@ -103,7 +106,8 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
         Share(OfDirectories, memoryBytes / config.LogDirs.Count);
 
         // Whoever allows large batches wants requests that can hold one.
-        Lower(chosen, RequestKey, Math.Max(memoryBytes / RequestDivisor, BatchBytesOf(config)) + RequestHeadBytes);
+        var batchBytes = Math.Max(TrafficMemoryBytes / RequestDivisor, BatchBytesOf(config));
+        Lower(chosen, RequestKey, batchBytes + RequestHeadBytes);
         return chosen;
 
         void Share((string Key, long Divisor)[] rows, long bytes)
@@ -141,12 +145,12 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
                 CultureInfo.InvariantCulture,
                 $"{key}={bytes} needs {RequestKey}={bytes + RequestHeadBytes} or more, but broker {config.NodeId} has "
                 + $"{config.SocketRequestBytesMax}. Restart the brokers with that value, and with about "
-                + $"{Math.Ceiling((double)bytes * RequestDivisor / MiB)} MiB of memory.");
+                + $"{MebibytesFor(bytes)} MiB of memory.");
         }
 
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{key}={bytes} needs a memory limit of {Math.Ceiling((double)bytes * RequestDivisor / MiB)} MiB. The "
+            $"{key}={bytes} needs a memory limit of {MebibytesFor(bytes)} MiB. The "
             + $"memory of broker {config.NodeId} allows batches of {config.SocketRequestBytesMax - RequestHeadBytes} "
             + $"bytes. Give the brokers more memory, or restart them with a higher {RequestKey}.");
     }
@@ -181,11 +185,11 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
         ];
         var chosen = rows.Where(row => row.Value != NumberOf(BrokerConfigDefinitions.Catalog[row.Key].Default))
             .ToDictionary(row => row.Key, row => row.Value.ToString(CultureInfo.InvariantCulture));
-        Lower(chosen, QueuedKey, _traffic.QueuedBytes);
+        Lower(chosen, QueuedKey, Traffic.QueuedBytes);
         var connectionBytes = config.Listeners.Any(one => one.SecurityProtocol.UsesTls()) ? TlsConnectionBytes
             : memoryBytes < RoomyBytes ? CrampedConnectionBytes
             : PlainConnectionBytes;
-        var connectionsCount = _traffic.ConnectionsBytes / connectionBytes;
+        var connectionsCount = Traffic.ConnectionsBytes / connectionBytes;
         if (connectionsCount < ConnectionsCountMax)
         {
             Lower(chosen, ConnectionsKey, connectionsCount);
@@ -235,6 +239,18 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
         }
     }
 
+    /// <summary>The least memory limit with which a request holds a batch of that size.</summary>
+    private static long MebibytesFor(int batchBytes)
+    {
+        var mebibytes = batchBytes * RequestDivisor / MiB;
+        while (new MemoryDefaults(mebibytes * MiB, cpusCount: 1).TrafficMemoryBytes / RequestDivisor < batchBytes)
+        {
+            mebibytes++;
+        }
+
+        return mebibytes;
+    }
+
     private static bool IsChosen(BrokerConfig config, string key) =>
         config.Values.OwnDefaults.ContainsKey(key) && !config.Values.IsSet(key);
 
@@ -243,6 +259,6 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
     private static long NumberOf(string? text) => long.Parse(text!, CultureInfo.InvariantCulture);
 
     // Whoever allows larger requests also allows what they unpack and decode to.
-    private long RequestBytesFor(BrokerConfig config) =>
-        Math.Max(memoryBytes / RequestDivisor, config.Values.IsSet(RequestKey) ? config.SocketRequestBytesMax : 0);
+    private long RequestBytesFor(BrokerConfig config) => Math.Max(
+        TrafficMemoryBytes / RequestDivisor, config.Values.IsSet(RequestKey) ? config.SocketRequestBytesMax : 0);
 }

@@ -44,11 +44,11 @@ public sealed class MemoryDefaultsTests
         var given = Fit(256, "log.dirs=/a,/b").WithGiven(Parse(""));
         var config = given.With(given.Values.WithStored(none, none, []));
 
-        Assert.Equal((16 * MiB, 8_454_144), (config.QueuedRequestBytesMax, config.SocketRequestBytesMax));
+        Assert.Equal((12 * MiB, 6_356_992), (config.QueuedRequestBytesMax, config.SocketRequestBytesMax));
         Assert.Equal((16 * MiB, 2 * MiB), (config.Cleaner.DedupeBufferBytes, (long)config.IndexCacheBytes));
-        Assert.Equal((512, true), (config.ConnectionsMax, MemoryDefaults.LimitsSockets(config)));
+        Assert.Equal((384, true), (config.ConnectionsMax, MemoryDefaults.LimitsSockets(config)));
         Assert.Equal(
-            new ConfigSynonym("max.connections", "512", ConfigSource.Default),
+            new ConfigSynonym("max.connections", "384", ConfigSource.Default),
             Assert.Single(config.Values.SynonymsOf("max.connections")));
     }
 
@@ -67,14 +67,14 @@ public sealed class MemoryDefaultsTests
 
         Assert.Equal(104_857_600, config.SocketRequestBytesMax);
         Assert.Equal((9000, -1), (config.ConnectionsMax, config.SocketSendBufferBytes));
-        Assert.Equal(16 * MiB, config.QueuedRequestBytesMax);
+        Assert.Equal(12 * MiB, config.QueuedRequestBytesMax);
     }
 
     [Fact]
     public void Queued_requests_always_have_a_bound()
     {
         Assert.Equal(1024 * MiB, Parse("").QueuedRequestBytesMax);
-        Assert.Equal(16 * MiB, Fit(256, "queued.max.request.bytes=-1").QueuedRequestBytesMax);
+        Assert.Equal(12 * MiB, Fit(256, "queued.max.request.bytes=-1").QueuedRequestBytesMax);
     }
 
     [Fact]
@@ -87,8 +87,8 @@ public sealed class MemoryDefaultsTests
     }
 
     [Theory]
-    [InlineData("", 8, 16_384)]
-    [InlineData("socket.request.max.bytes=2000000", 8, 16_384)]
+    [InlineData("", 6, 12_288)]
+    [InlineData("socket.request.max.bytes=2000000", 6, 12_288)]
     [InlineData("socket.request.max.bytes=104857600", 100, 204_800)]
     public void A_larger_request_size_lifts_the_bounds_on_its_content(string text, long unpackedMiB, long entries)
     {
@@ -133,7 +133,8 @@ public sealed class MemoryDefaultsTests
         Assert.Equal(historyMiB * MiB, Fit(memoryMiB, text).AppendHistoryBytes);
 
     [Theory]
-    [InlineData(256, "", "8388608", null)]
+    [InlineData(256, "", "6291456", null)]
+    [InlineData(256, "", "8388608", "needs a memory limit of 304 MiB")]
     [InlineData(256, "", "20971520", "needs a memory limit of 640 MiB")]
     [InlineData(640, "", "20971520", null)]
     [InlineData(256, "", "200000000", "needs socket.request.max.bytes=200065536")]
@@ -161,7 +162,7 @@ public sealed class MemoryDefaultsTests
         Assert.Equal(heapMiB * MiB, new MemoryDefaults(memoryMiB * MiB, 2).HeapBytes);
 
     [Theory]
-    [InlineData(2, 1_048_576)]
+    [InlineData(2, 786_432)]
     [InlineData(64, 65_536)]
     public void More_threads_unpack_less_each(int cpus, long bytes) =>
         Assert.Equal(bytes, new MemoryDefaults(256 * MiB, cpus).CommonUnpackedBytes);

@@ -28,6 +28,8 @@ HOST, CERTIFICATE = sys.argv[1], sys.argv[4]
 PORT, TLS_PORT, SECONDS, PID, FOLLOWER_PID, LIMIT_MIB = map(int, sys.argv[2:4] + sys.argv[5:])
 KIB, MIB = 1 << 10, 1 << 20
 ANSWER_SECONDS_MAX, BYSTANDER_SECONDS_MAX = 60, 5
+# Nearly the largest batch that the broker takes, and a request of about that size.
+LARGE_MIB = 5 if LIMIT_MIB < 448 else 7
 GZIP, ZSTD = 1, 4
 COORDINATOR_LOAD_IN_PROGRESS = 14
 CODECS = ("gzip", "snappy", "lz4", "zstd", "uncompressed")
@@ -329,7 +331,8 @@ async def run_flood(flood):
 def create_topics(caller):
     topics = {"probe": ([1], {}), "flood": ([1], {}), "stored": ([1], {})}
     # A batch may be larger in the topic's codec than it was sent.
-    topics |= {codec: ([1], {"compression_type": codec, "max_message_bytes": str(7 * MIB + KIB)}) for codec in CODECS}
+    largest = str(LARGE_MIB * MIB + KIB)
+    topics |= {codec: ([1], {"compression_type": codec, "max_message_bytes": largest}) for codec in CODECS}
     for name, (replicas, configs) in topics.items():
         create(caller, name, replicas, **configs)
 
@@ -375,19 +378,19 @@ def costly(runs):
 
 
 def list_floods(megabyte):
-    large, huge = produce("flood", [megabyte]), produce("flood", [megabyte] * 8)
-    fitting = [zeros(7 * MIB, GZIP), zeros(7 * MIB, ZSTD), zeros(768 * KIB, ZSTD), plain(500_000)]
+    large, huge = produce("flood", [megabyte]), produce("flood", [megabyte] * (LARGE_MIB + 1))
+    fitting = [zeros(LARGE_MIB * MIB, GZIP), zeros(LARGE_MIB * MIB, ZSTD), zeros(768 * KIB, ZSTD), plain(500_000)]
     packed = [asking(produce("flood", [one])) for one in fitting[:3] + [zeros(96 * MIB, GZIP), zeros(96 * MIB, ZSTD)]]
     floods = {
         "requests of 1 MB": Flood([asking(large)]),
-        "requests of 8 MB": Flood([asking(huge)]),
+        f"requests of {LARGE_MIB + 1} MB": Flood([asking(huge)]),
         "requests of 100 MB": Flood([asking(produce("flood", [megabyte] * 100))]),
         "slow senders": Flood([sending_slowly(large), sending_slowly(huge)]),
         "compressed batches": costly(packed + [asking(produce("lz4", [one])) for one in fitting[:3]]),
         "requests that never end": Flood([never_finishing(huge), never_finishing(produce("flood", [plain(60_000)]))]),
         "answers that nobody reads": costly([never_reading(metadata(2000, 100))]),
         "requests with many entries":
-            costly([never_reading(metadata(16_000, 240)), never_reading(metadata(2_000_000, 1))]),
+            costly([never_reading(metadata(2_000 * (LARGE_MIB + 1), 240)), never_reading(metadata(2_000_000, 1))]),
     }
     floods["all at once"] = costly([run for flood in floods.values() for run in flood.runs])
     for codec in CODECS:
@@ -435,7 +438,7 @@ def main():
             late.append(name)
 
         # All memory is free again when the flood is over.
-        if outcome(caller.ask(produce("flood", [megabyte] * 8)))[0] != 0:
+        if outcome(caller.ask(produce("flood", [megabyte] * (LARGE_MIB + 1))))[0] != 0:
             sys.exit(f"{name}: a large request failed afterwards")
     if late:
         sys.exit(f"a write waited too long beside: {'; '.join(late)}")
