@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using FastLog.Records;
+using Chunk = FastLog.Storage.Gathering.TailCache.Chunk;
 
 namespace FastLog.Storage.Gathering;
 
@@ -15,13 +16,6 @@ public sealed class CachedTail(TailCache cache)
 
     private readonly Lock _lock = new();
     private readonly List<Chunk> _chunks = [];
-
-    // The chunks before it were given back. They leave the list in bulk, because a long history has thousands.
-    private int _first;
-
-    // The chunks from here on are open.
-    private int _sealedEnd;
-    private long _historyEnd;
     private long _start;
     private long _writtenEnd;
     private long _end;
@@ -55,17 +49,14 @@ public sealed class CachedTail(TailCache cache)
     /// <summary>Where the bytes end that were here and are gone.</summary>
     public long EvictedEnd => Volatile.Read(ref _evictedEnd);
 
-    /// <summary>Whether some bytes here have no copy in the page cache, and are to stay. It takes no lock.</summary>
-    public bool HasHistory => Volatile.Read(ref _historyEnd) > Volatile.Read(ref _start);
-
     /// <summary>Copies bytes to the file's end; false when the cache has no room for them.</summary>
     public bool TryAdd(long position, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload)
     {
         var end = position + head.Length + payload.Length;
         Chunk? chunk;
-        while ((chunk = TryCover(position, end, out var lending)) is null)
+        while ((chunk = TryCover(position, end)) is null)
         {
-            if (lending == TailCache.Lending.Full || !cache.TryEvict())
+            if (!cache.TryEvict())
             {
                 return false;
             }
@@ -115,33 +106,16 @@ public sealed class CachedTail(TailCache cache)
             // Appends need the lock, so the copy runs without it. It counts only if no chunk was given back meanwhile.
             var copy = destination.Slice(inFileBytes, (int)(end - start));
             CopyFrom(first, (int)(start % ChunkBytes), copy);
-            Interlocked.MemoryBarrier();
-            var lostEnd = FindLostEnd(first, start, end);
             lock (_lock)
             {
                 if (_start <= start && _clearsCount == clearsCount)
                 {
-                    if (lostEnd == 0)
-                    {
-                        return (inFileBytes, copy.Length);
-                    }
-
-                    Evict(lostEnd);
+                    return (inFileBytes, copy.Length);
                 }
             }
 
-            // The chunks may have held another log's bytes by then, or zeros.
+            // The chunks may have held another log's bytes by then.
             copy.Clear();
-        }
-    }
-
-    /// <summary>Whether whole chunks before a position are here, and the kernel has taken none of them.</summary>
-    public bool StillHas(long end)
-    {
-        lock (_lock)
-        {
-            end = Math.Min(_hasEnded && end >= _end ? end : end / ChunkBytes * ChunkBytes, _end);
-            return _start < end && FindLostEnd(ChunkAt(_start), _start, end) == 0;
         }
     }
 
@@ -172,7 +146,7 @@ public sealed class CachedTail(TailCache cache)
                 return;
             }
 
-            lacking = _chunks[_first].Bytes.Span.Slice((int)(position % ChunkBytes), (int)(_start - position));
+            lacking = _chunks[0].Bytes.Span.Slice((int)(position % ChunkBytes), (int)(_start - position));
         }
 
         if (file.Read(position, lacking) < lacking.Length)
@@ -190,22 +164,18 @@ public sealed class CachedTail(TailCache cache)
     /// <param name="end">The position.</param>
     /// <param name="isKept">Whether the bytes stay for readers.</param>
     /// <param name="hasEnded">No append is under way or expected, so the last chunk may go too.</param>
-    /// <param name="isHistory">Whether they have bypassed the page cache, and stay for as long as there is room.
-    /// </param>
-    public void MarkWritten(long end, bool isKept, bool hasEnded = false, bool isHistory = false)
+    public void MarkWritten(long end, bool isKept, bool hasEnded = false)
     {
         lock (_lock)
         {
             var freesChunk = hasEnded || end / ChunkBytes > _writtenEnd / ChunkBytes;
             (_writtenEnd, _hasEnded) = (end, hasEnded);
-            _historyEnd = isHistory && cache.KeepsHistory ? end : _historyEnd;
-            if (!isKept && !HasHistory)
+            if (!isKept)
             {
                 Evict(end);
             }
             else if (freesChunk)
             {
-                SealBefore(hasEnded && end == _end ? _chunks.Count : IndexAt(end));
                 cache.NoteKept(this, end);
             }
         }
@@ -222,7 +192,7 @@ public sealed class CachedTail(TailCache cache)
             }
             else if (Math.Min(end, _writtenEnd) / ChunkBytes * ChunkBytes is var start && start > _start)
             {
-                GiveBack((int)((start - _chunks[_first].RunningIndex) / ChunkBytes));
+                GiveBack((int)((start - _chunks[0].RunningIndex) / ChunkBytes));
                 _evictedEnd = _start = start;
             }
         }
@@ -234,9 +204,8 @@ public sealed class CachedTail(TailCache cache)
     {
         lock (_lock)
         {
-            GiveBack(_chunks.Count - _first);
+            GiveBack(_chunks.Count);
             _clearsCount++;
-            _historyEnd = 0;
             _evictedEnd = _start = _writtenEnd = _end = Math.Min(_end, lengthMax);
         }
     }
@@ -269,33 +238,15 @@ public sealed class CachedTail(TailCache cache)
         }
     }
 
-    /// <returns>The end of the last chunk that has lost a page of the range; 0 for none.</returns>
-    private static long FindLostEnd(Chunk? chunk, long start, long end)
-    {
-        var lostEnd = 0L;
-
-        // Without the lock, the chunks may be another log's by now. The caller then drops the answer.
-        var position = start - (start % ChunkBytes);
-        for (; position < end && chunk is not null; (chunk, position) = (chunk.Following, position + ChunkBytes))
-        {
-            lostEnd = chunk.HasLost(start - position, end - position) ? position + ChunkBytes : lostEnd;
-        }
-
-        return lostEnd;
-    }
-
     // Gives the chunk in which the range starts.
-    private Chunk? TryCover(long start, long end, out TailCache.Lending lending)
+    private Chunk? TryCover(long start, long end)
     {
         lock (_lock)
         {
-            ReopenLast();
             var before = _chunks.Count;
             var position = before > 0 ? _chunks[^1].RunningIndex + ChunkBytes : start - (start % ChunkBytes);
             Invariant.Check((before == 0 || start == _end) && end > start, "a tail has no gap");
-            var count = (int)((end - position + ChunkBytes - 1) / ChunkBytes);
-            lending = end > position ? cache.TryLend(count, _chunks) : TailCache.Lending.Done;
-            if (lending != TailCache.Lending.Done)
+            if (end > position && !cache.TryLend((int)((end - position + ChunkBytes - 1) / ChunkBytes), _chunks))
             {
                 return null;
             }
@@ -310,57 +261,20 @@ public sealed class CachedTail(TailCache cache)
                 _chunks[i].PlaceAt(position, i > 0 ? _chunks[i - 1] : null);
             }
 
+            _hasEnded = false;
             return ChunkAt(start);
         }
     }
 
-    // A direct write takes its first block from memory, so zeros in the last chunk would overwrite records in the file.
-    private void ReopenLast()
-    {
-        if (_chunks.Count > 0 && _sealedEnd == _chunks.Count && _end % ChunkBytes != 0)
-        {
-            var last = _chunks[--_sealedEnd];
-            cache.Reopen(last);
-            if (last.HasLost(_start - last.RunningIndex, _end - last.RunningIndex))
-            {
-                Clear();
-            }
-            else
-            {
-                last.ForgetPages();
-            }
-        }
-
-        _hasEnded = false;
-    }
-
-    private void SealBefore(int index)
-    {
-        if (index > _sealedEnd)
-        {
-            cache.Seal(CollectionsMarshal.AsSpan(_chunks)[_sealedEnd..index]);
-            _sealedEnd = index;
-        }
-    }
-
     // The first chunk is that of the start.
-    private int IndexAt(long position) => _first + (int)((position / ChunkBytes) - (_start / ChunkBytes));
-
-    private Chunk ChunkAt(long position) => _chunks[IndexAt(position)];
+    private Chunk ChunkAt(long position) => _chunks[(int)((position / ChunkBytes) - (_start / ChunkBytes))];
 
     private void GiveBack(int count)
     {
         if (count > 0)
         {
-            cache.Return(CollectionsMarshal.AsSpan(_chunks).Slice(_first, count));
-            _first += count;
-            _sealedEnd = Math.Max(_sealedEnd, _first);
-        }
-
-        if (_first > _chunks.Count / 2)
-        {
-            _chunks.RemoveRange(0, _first);
-            (_first, _sealedEnd) = (0, _sealedEnd - _first);
+            cache.Return(CollectionsMarshal.AsSpan(_chunks)[..count]);
+            _chunks.RemoveRange(0, count);
         }
     }
 }

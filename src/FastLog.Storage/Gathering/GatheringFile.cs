@@ -33,7 +33,6 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
     private volatile CachedTail? _gathered;
     private volatile bool _isDirect;
     private volatile bool _isRead;
-    private volatile bool _mayBeRead;
     private volatile bool _wasWrittenOut;
     private volatile bool _wasRefusedSpace;
     private long _reservedEnd;
@@ -114,7 +113,7 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
         // The zeros behind a direct write must not take the file beyond the positions of an index.
         _isDirect = cache.Options.IsDirectWriteEnabled && readers < device.CachedFrom
             && position + sizeInBytes < int.MaxValue - BlockBytes;
-        (_isRead, _mayBeRead) = (readers > Readers.None, readers > Readers.Elsewhere);
+        _isRead = readers > Readers.None;
         return (_gathered ??= new CachedTail(cache)).TryAdd(position, head, payload);
     }
 
@@ -370,12 +369,12 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
     {
         device.CountPlanned(sizeInBytes);
         Volatile.Write(ref _directEnd, _writingEnd);
-        MarkWritten(isHistory: _mayBeRead);
+        MarkWritten();
     }
 
-    private void MarkWritten(bool isHistory = false)
+    private void MarkWritten()
     {
-        _gathered!.MarkWritten(_writingEnd, _isRead, isHistory: isHistory);
+        _gathered!.MarkWritten(_writingEnd, _isRead);
         _wasWrittenOut = true;
     }
 
