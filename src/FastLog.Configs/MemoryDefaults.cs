@@ -93,8 +93,10 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
     /// <summary>How many topics, partitions and other entries one request may have.</summary>
     public long RequestEntriesFor(BrokerConfig config) => RequestBytesFor(config) / RequestBytesPerEntry;
 
-    /// <summary>The most that one batch may unpack to.</summary>
-    public long UnpackedBytesFor(BrokerConfig config) => Math.Max(RequestBytesFor(config), BatchBytesOf(config));
+    /// <summary>The most that one batch may unpack to. Such large batches take turns, so a small heap holds them.
+    /// </summary>
+    public long UnpackedBytesFor(BrokerConfig config) =>
+        Math.Max(memoryBytes / RequestDivisor, Math.Max(RequestBytesFor(config), BatchBytesOf(config)));
 
     /// <summary>The keys that get another default, with that default.</summary>
     public IReadOnlyDictionary<string, string> KeysFor(BrokerConfig config)

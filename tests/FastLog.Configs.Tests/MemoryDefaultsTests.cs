@@ -87,8 +87,8 @@ public sealed class MemoryDefaultsTests
     }
 
     [Theory]
-    [InlineData("", 6, 12_288)]
-    [InlineData("socket.request.max.bytes=2000000", 6, 12_288)]
+    [InlineData("", 8, 12_288)]
+    [InlineData("socket.request.max.bytes=2000000", 8, 12_288)]
     [InlineData("socket.request.max.bytes=104857600", 100, 204_800)]
     public void A_larger_request_size_lifts_the_bounds_on_its_content(string text, long unpackedMiB, long entries)
     {

@@ -353,6 +353,16 @@ def create_followed_topic(caller):
     sys.exit("the broker does not lead the topic of the slow follower")
 
 
+def fill_stored_topic(caller):
+    """Without records to fetch, the slow consumers would get small answers and test nothing."""
+    frame = produce("stored", [plain(250_000)] * 4)
+    for _ in range(32):
+        if error := outcome(caller.ask(frame))[0]:
+            sys.exit(f"a write for the slow consumers failed with the error {error}")
+    if len(caller.ask(fetch("stored"))) < MIB:
+        sys.exit("the slow consumers would find too few records")
+
+
 def fill_client_state(caller):
     """Commits offsets with long remarks for ever new groups, until the broker has no room for another."""
     offsets = b"".join(struct.pack(">iq", at, 0) + text("x" * 4000) for at in range(4))
@@ -399,7 +409,8 @@ def list_floods(megabyte):
     writing = [asking(produce("flood", [plain(100_000)]))]
     floods["10,000 connections"] = Flood(writing, 10_000, (False,), get_in, proof="acknowledged")
     floods["10,000 connections with TLS"] = Flood(writing, 10_000, (True,), get_in, proof="acknowledged")
-    floods["1,000 slow consumers"] = Flood([reading_slowly(fetch("stored"))], 1000, (False, True), proof="bytes read")
+    floods["1,000 slow consumers"] = Flood(
+        [reading_slowly(fetch("stored"))], 1000, (False, True), proof="bytes read", prepare=fill_stored_topic)
     followed = produce("followed", [megabyte])
     waiting = [asking(followed), never_reading(followed), never_reading(produce("followed", [plain(10)]) * 1000)]
     floods["a slow follower"] = Flood(
@@ -414,8 +425,6 @@ def main():
     resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
     caller, megabyte, offsets, late = Caller(), plain(1_000_000), itertools.count(), []
     create_topics(caller)
-    for _ in range(8):
-        caller.ask(produce("stored", [megabyte] * 4))
     frames = {"small": produce("probe", [plain(100)]), "large": produce("probe", [megabyte])}
     for name, flood in list_floods(megabyte).items():
         if flood.prepare:

@@ -13,12 +13,12 @@ internal static class StateBound
     private const int HeldPerFreeByte = 8;
 
     // The code's own objects, and what the garbage collector cannot use of a small heap.
-    private const long BaseBytes = 96 << 20;
+    private const long BaseBytes = 104 << 20;
 
-    /// <summary>The bound in a heap. The other half is for the traffic of clients, for caches and for the garbage
+    /// <summary>The bound in a heap. The rest is for the traffic of clients, for caches and for the garbage
     /// collector, so that a flood fits beside state that is at its bound.</summary>
     public static long BytesIn(long heapBytes, int replicasCount) =>
-        Math.Max(heapBytes / 8, (heapBytes - BaseBytes - ((long)replicasCount * StateCosts.ReplicaBytes)) / 2);
+        Math.Max(heapBytes / 8, (heapBytes - BaseBytes - ((long)replicasCount * StateCosts.ReplicaBytes)) / 5 * 3);
 
     /// <summary>What is free. Stored state can exceed the bound, but one holder never takes the last sixteenth.
     /// </summary>
