@@ -185,7 +185,7 @@ public sealed class MemoryDefaultsTests
         Assert.Null(Problem(Directories));
         Assert.Null(Problem(Directories + "log.append.buffer.bytes=4194304"));
         Assert.Contains(
-            "164 MiB, but the heap may take only 144 MiB: log.append.buffer.bytes=16777216 for each of 8 log",
+            "160 MiB, but the heap may take only 144 MiB: log.append.buffer.bytes=16777216 for each of 8 log",
             Problem(Directories + "log.append.buffer.bytes=16777216"),
             StringComparison.Ordinal);
         Assert.Contains(

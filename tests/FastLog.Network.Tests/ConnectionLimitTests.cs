@@ -29,6 +29,22 @@ public sealed class ConnectionLimitTests
     }
 
     [Fact]
+    public async Task Refusals_are_all_counted_but_only_the_first_of_a_minute_is_a_warning()
+    {
+        var time = new ManualClock();
+        await using var host = new TestHost(new NetworkOptions { ConnectionLimits = new(PerAddressMax: 0) }, time);
+        for (var refused = 1; refused <= 6; refused++)
+        {
+            using var tooMany = host.Connect();
+            await tooMany.AssertClosedAsync();
+            time.Advance(TimeSpan.FromMinutes(refused == 3 ? 1 : 0));
+        }
+
+        Assert.Equal(6, host.Listener.Counters.ConnectionsRefused);
+        Assert.Equal(2, host.Log.Lines.Count(line => line.Contains("Refused", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public void An_address_may_have_a_limit_of_its_own()
     {
         var counts = new ConnectionCounts();

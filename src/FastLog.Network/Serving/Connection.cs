@@ -164,14 +164,10 @@ public sealed class Connection
     }
 
     /// <summary>Takes back a place in the <see cref="ConnectionReserve"/>.</summary>
-    internal void TurnAway()
-    {
-        _context.Counters.CountRefused();
-        Close(
-            $"{ExceededLimit} connections are open (max.connections, whose default follows the memory)",
-            LogLevel.Warning,
-            null);
-    }
+    internal void TurnAway() => Close(
+        $"{ExceededLimit} connections are open (max.connections, whose default follows the memory)",
+        _context.NoteRefused(),
+        null);
 
     /// <summary>Gives a client that has logged in the ordinary bounds. For the read loop, between two frames.</summary>
     internal void LiftLoginBounds()

@@ -12,6 +12,7 @@ internal sealed class ServingContext(
         ObjectPools.Of(() => new PendingResponse(pool), keptMax: 8192);
 
     private NetworkMetrics? _metrics;
+    private long _warnedMinute = -1;
 
     public NetworkOptions Options => options;
 
@@ -60,6 +61,16 @@ internal sealed class ServingContext(
     {
         get => Volatile.Read(ref _metrics);
         set => Volatile.Write(ref _metrics, value);
+    }
+
+    /// <summary>Counts a connection that is one too many. Refused clients come back at once, and would bury all other
+    /// warnings, so only the first of each minute is one.</summary>
+    /// <returns>The level at which to log it.</returns>
+    public LogLevel NoteRefused()
+    {
+        Counters.CountRefused();
+        var minute = time.GetTimestamp() / time.TimestampFrequency / 60;
+        return Interlocked.Exchange(ref _warnedMinute, minute) == minute ? LogLevel.Debug : LogLevel.Warning;
     }
 
     public PendingResponse RentResponse() => _freeResponses.Get();

@@ -275,8 +275,8 @@ public sealed class SocketListener : IAsyncDisposable
             && _counts.TryAdd(peer.Address, limits, listenerName, ConnectionReserve.Count) is null;
         if (reason is not null && !isOnTrial)
         {
-            _context.Counters.CountRefused();
-            _context.Logger.LogWarning("Refused {Peer} on {Listener}: {Reason}", peer, listenerName, reason);
+            var level = _context.NoteRefused();
+            _context.Logger.Log(level, "Refused {Peer} on {Listener}: {Reason}", peer, listenerName, reason);
             socket.Dispose();
             return;
         }
