@@ -1,4 +1,5 @@
 using FastLog.Interop.Failover;
+using FastLog.Testing.Programs;
 
 namespace FastLog.Interop.HungDisks;
 
