@@ -116,7 +116,7 @@ internal static class SnappyBlock
             ThrowCorrupt();
         }
 
-        ReadOnlySpan<byte> at = source[position..];
+        var at = source[position..];
         position += distanceBytes;
         switch (kind)
         {
