@@ -3,7 +3,8 @@ using FastLog.Security.Connecting;
 
 namespace FastLog.Client;
 
-/// <summary>What a broker refused, or what kept a request from being answered; the one exception of the client.</summary>
+/// <summary>What a broker refused, or what kept a request from being answered; the one exception of the client.
+/// </summary>
 public sealed class KafkaException : Exception
 {
     /// <summary>An error with Kafka's own text.</summary>

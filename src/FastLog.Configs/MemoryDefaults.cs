@@ -93,8 +93,7 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
     /// <summary>How many topics, partitions and other entries one request may have.</summary>
     public long RequestEntriesFor(BrokerConfig config) => RequestBytesFor(config) / RequestBytesPerEntry;
 
-    /// <summary>The most that one batch may unpack to. Such large batches take turns, so a small heap holds them.
-    /// </summary>
+    /// <summary>The most that one batch may unpack to. Such large batches are unpacked one at a time.</summary>
     public long UnpackedBytesFor(BrokerConfig config) =>
         Math.Max(memoryBytes / RequestDivisor, Math.Max(RequestBytesFor(config), BatchBytesOf(config)));
 

@@ -28,7 +28,7 @@ HOST, CERTIFICATE = sys.argv[1], sys.argv[4]
 PORT, TLS_PORT, SECONDS, PID, FOLLOWER_PID, LIMIT_MIB = map(int, sys.argv[2:4] + sys.argv[5:])
 KIB, MIB = 1 << 10, 1 << 20
 ANSWER_SECONDS_MAX, BYSTANDER_SECONDS_MAX = 60, 5
-# Nearly the largest batch that the broker takes, and a request of about that size.
+# Nearly the largest stored batch that the broker takes, and a request of about that size.
 LARGE_MIB = 5 if LIMIT_MIB < 448 else 7
 GZIP, ZSTD = 1, 4
 COORDINATOR_LOAD_IN_PROGRESS = 14
@@ -389,7 +389,7 @@ def costly(runs):
 
 def list_floods(megabyte):
     large, huge = produce("flood", [megabyte]), produce("flood", [megabyte] * (LARGE_MIB + 1))
-    fitting = [zeros(LARGE_MIB * MIB, GZIP), zeros(LARGE_MIB * MIB, ZSTD), zeros(768 * KIB, ZSTD), plain(500_000)]
+    fitting = [zeros(7 * MIB, GZIP), zeros(7 * MIB, ZSTD), zeros(768 * KIB, ZSTD), plain(500_000)]
     packed = [asking(produce("flood", [one])) for one in fitting[:3] + [zeros(96 * MIB, GZIP), zeros(96 * MIB, ZSTD)]]
     floods = {
         "requests of 1 MB": Flood([asking(large)]),

@@ -210,4 +210,5 @@ public sealed record ClientSubscription(int Id, int PushIntervalMs, IReadOnlyLis
 /// <param name="IsTerminating">Whether it is the client's last.</param>
 /// <param name="CompressionType">Kafka's number of the codec, 0 for none.</param>
 /// <param name="SizeBytes">Bytes of the metrics as they came.</param>
-public readonly record struct TelemetryPush(int SubscriptionId, bool IsTerminating, sbyte CompressionType, long SizeBytes);
+public readonly record struct TelemetryPush(
+    int SubscriptionId, bool IsTerminating, sbyte CompressionType, long SizeBytes);
