@@ -152,8 +152,8 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
             CultureInfo.InvariantCulture,
             $"{key}={bytes} needs a memory limit of {MebibytesFor(bytes)} MiB. The "
             + $"memory of broker {config.NodeId} allows batches of {config.SocketRequestBytesMax - RequestHeadBytes} "
-            + $"bytes. Give the brokers more memory. A higher {RequestKey} allows such batches too, but several of "
-            + $"them at a time can fill the heap.");
+            + $"bytes. Give the brokers more memory; a DOTNET_GCHeapHardLimit must be half of it. A higher "
+            + $"{RequestKey} allows such batches too, but several of them at a time can fill the heap.");
     }
 
     /// <summary>Whether a client only repeats the limits on batches of another cluster: a restore, or MirrorMaker 2,

@@ -68,21 +68,42 @@ public sealed class RepackingMemoryTests
     [InlineData(CompressionType.Zstd)]
     public void A_repacked_batch_holds_about_its_own_size_while_it_waits_for_a_disk(CompressionType target)
     {
-        var records = new byte[7 * MiB];
+        var records = new byte[3 * MiB];
         var batch = TestBatch.Around(records, count: 1);
         using var reencoder = new BatchReencoder();
 
-        var header = TestBatch.Header(batch);
+        var repacked =
+            reencoder.Reencode(new(batch), TestBatch.Header(batch), new(target, false, records.Length), null);
 
-        var beside = reencoder.Reencode(new(batch), header, target, null, false, MiB, isLarge: false, out _);
-        var error = reencoder.Reencode(new(batch), header, target, null, false, MiB, isLarge: true, out var repacked);
-
-        Assert.Equal(BatchError.DecompressedTooLarge, beside);
-        Assert.Equal(BatchError.None, error);
         Assert.True(SequenceMarshal.TryGetArray(repacked, out var held));
         Assert.InRange(held.Array!.Length, held.Count, Math.Max(ScratchArrays.SmallBytesMax, 4 * held.Count));
+        AssertUnpacksTo(records, repacked, target);
+    }
+
+    [Theory]
+    [InlineData(CompressionType.None)]
+    [InlineData(CompressionType.Gzip)]
+    [InlineData(CompressionType.Lz4)]
+    [InlineData(CompressionType.Zstd)]
+    public void A_large_batch_is_repacked_outside_of_the_heap(CompressionType target)
+    {
+        var records = new byte[7 * MiB];
+        new Random(1).NextBytes(records.AsSpan(0, MiB));
+        var batch = TestBatch.Around(records, count: 1);
+        using var reencoder = new BatchReencoder();
+        var bytesBefore = GC.GetAllocatedBytesForCurrentThread();
+
+        var repacked =
+            reencoder.Reencode(new(batch), TestBatch.Header(batch), new(target, false, records.Length), null);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - bytesBefore, 0, MiB / 4);
+        AssertUnpacksTo(records, repacked, target);
+    }
+
+    private static void AssertUnpacksTo(byte[] records, ReadOnlySequence<byte> batch, CompressionType codec)
+    {
         var unpacked = new ArrayBufferWriter<byte>();
-        CompressionCodecs.For(target).Decompress(repacked.Slice(RecordBatchHeader.SizeInBytes), unpacked, 8 * MiB);
+        CompressionCodecs.For(codec).Decompress(batch.Slice(RecordBatchHeader.SizeInBytes), unpacked, 8 * MiB);
         Assert.True(unpacked.WrittenSpan.SequenceEqual(records));
     }
 }

@@ -1,8 +1,8 @@
 """Floods the broker that tools/faults/memory-limit.sh has started, in one way after the other.
 
 Meanwhile a bystander writes small records, and now and then one of 1 MB. Each has to be acknowledged at the next
-offset, within five seconds; a flood that saturates the CPUs may delay it for a minute. FLOODS in the environment, a
-regular expression, picks floods by their names. CGROUP names the broker's cgroup, which tells what its sockets hold.
+offset, within five seconds. FLOODS in the environment, a regular expression, picks floods by their names. CGROUP names
+the broker's cgroup, which tells what its sockets hold.
 
     flood.py HOST PORT TLS_PORT CERTIFICATE SECONDS BROKER_PID FOLLOWER_PID LIMIT_MIB
 """
@@ -37,11 +37,10 @@ TLS = ssl.create_default_context(cafile=CERTIFICATE)
 # By default each TLS connection of this script would take 256 KiB.
 asyncio.sslproto.SSLProtocol.max_size = 16 * KIB
 
-# What its clients do, how many they are, which of them use TLS in turn, what happens beside them, how long the
-# bystander may wait, what must have happened for the flood to have tested anything, and what is done before it.
+# What its clients do, how many they are, which of them use TLS in turn, what happens beside them, what must have
+# happened for the flood to have tested anything, and what is done before it.
 Flood = collections.namedtuple(
-    "Flood", "runs count tls beside seconds_max proof prepare",
-    defaults=(400, (False,), None, BYSTANDER_SECONDS_MAX, None, None))
+    "Flood", "runs count tls beside proof prepare", defaults=(400, (False,), None, None, None))
 
 
 def crc_of_byte(crc):
@@ -382,11 +381,6 @@ def fill_client_state(caller):
             return
 
 
-def costly(runs):
-    """Each request takes many milliseconds of a CPU, and the bystander has its turn after one of each client."""
-    return Flood(runs, seconds_max=ANSWER_SECONDS_MAX)
-
-
 def list_floods(megabyte):
     large, huge = produce("flood", [megabyte]), produce("flood", [megabyte] * (LARGE_MIB + 1))
     fitting = [zeros(7 * MIB, GZIP), zeros(7 * MIB, ZSTD), zeros(768 * KIB, ZSTD), plain(500_000)]
@@ -396,13 +390,13 @@ def list_floods(megabyte):
         f"requests of {LARGE_MIB + 1} MB": Flood([asking(huge)]),
         "requests of 100 MB": Flood([asking(produce("flood", [megabyte] * 100))]),
         "slow senders": Flood([sending_slowly(large), sending_slowly(huge)]),
-        "compressed batches": costly(packed + [asking(produce("lz4", [one])) for one in fitting[:3]]),
+        "compressed batches": Flood(packed + [asking(produce("lz4", [one])) for one in fitting[:3]]),
         "requests that never end": Flood([never_finishing(huge), never_finishing(produce("flood", [plain(60_000)]))]),
-        "answers that nobody reads": costly([never_reading(metadata(2000, 100))]),
+        "answers that nobody reads": Flood([never_reading(metadata(2000, 100))]),
         "requests with many entries":
-            costly([never_reading(metadata(2_000 * (LARGE_MIB + 1), 240)), never_reading(metadata(2_000_000, 1))]),
+            Flood([never_reading(metadata(2_000 * (LARGE_MIB + 1), 240)), never_reading(metadata(2_000_000, 1))]),
     }
-    floods["all at once"] = costly([run for flood in floods.values() for run in flood.runs])
+    floods["all at once"] = Flood([run for flood in floods.values() for run in flood.runs])
     for codec in CODECS:
         floods[f"repacking to {codec}"] = Flood(
             [asking(produce(codec, [one])) for one in fitting], 40, proof="acknowledged")
@@ -443,7 +437,7 @@ def main():
             sys.exit(f"{name}: the flood has tested nothing")
         if bystander.failure:
             sys.exit(f"{name}: {bystander.failure}")
-        if max(bystander.longest.values()) > flood.seconds_max:
+        if max(bystander.longest.values()) > BYSTANDER_SECONDS_MAX:
             late.append(name)
 
         # All memory is free again when the flood is over.

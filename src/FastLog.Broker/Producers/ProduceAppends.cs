@@ -111,6 +111,7 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
         var batch = _batches[_queuedCount];
         batch.Begin(partition, sent, entry, Acks == 0 ? null : _operation.AddWait(partition, entry));
         (batch.Records, batch.Guard, batch.IsAcksAll) = (records, Admission.GuardOf(partition), Acks == AcksAll);
+        batch.Connection = _context.Connection;
         batch.Loan = partition.SyncsBeforeAck ? LoanFor(partition) : null;
         batch.Loan?.Bytes += records.Length;
         if (partition.Appends.Add(batch))
@@ -338,8 +339,8 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
         public void Begin(Partition partition, in SentBatch sent, Entry entry, PendingWrite? wait) =>
             (Partition, _sent, _entry, _wait, _isQueued, _isKeptBack) = (partition, sent, entry, wait, false, false);
 
-        public void Clear() =>
-            (Partition, _sent, _entry, _wait, Records, Loan) = (null!, default, null!, null, default, null);
+        public void Clear() => (Partition, _sent, _entry, _wait, Records, Loan, Connection) =
+            (null!, default, null!, null, default, null, null);
 
         public void NoteInLoan()
         {

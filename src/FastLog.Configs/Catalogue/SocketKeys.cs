@@ -33,7 +33,8 @@ internal static class SocketKeys
         LongKey("connections.max.idle.ms", "600000", Any, Medium, ReadOnly,
             "A connection without traffic for this long is closed.").Used(),
         IntKey("max.connections", "2147483647", AtLeast(0), Medium, ClusterWide,
-            "Maximum number of connections; any further one is closed.").UsedByListener().Protecting(Unlimited),
+            "Maximum number of connections; any further one is closed. With less than 12 GiB of memory, or 64 GiB "
+            + "with TLS, the default follows the memory.").UsedByListener().Protecting(Unlimited),
         IntKey("max.connections.per.ip", "2147483647", AtLeast(0), Medium, ClusterWide,
             "Maximum number of connections from one IP address; any further one is "
             + "closed.").Used().Protecting(Unlimited),

@@ -8,7 +8,7 @@ namespace FastLog.Records;
 /// <see cref="Release"/> gives it back to the pool; both forget what was written, so every span,
 /// memory or sequence handed out before is no longer valid. Not safe for several threads at once.
 /// </summary>
-public sealed class PooledBufferWriter : IBufferWriter<byte>, IDisposable
+public sealed class PooledBufferWriter : IBufferWriter<byte>, IContiguousWriter, IDisposable
 {
     private const int InitialSizeMinBytes = 256;
 
@@ -123,10 +123,7 @@ public sealed class PooledBufferWriter : IBufferWriter<byte>, IDisposable
         }
 
         // Doubling keeps the bytes held within twice the bytes written, and copying linear in all.
-        // A decoder needs one byte beyond its bound to see that it is over, and that byte must not double the buffer.
-        var doubled = 2L * _buffer.Length;
-        var wanted = doubled >= Unpacking.BytesMax && needed <= Unpacking.BytesMax ? Unpacking.BytesMax + 1 : doubled;
-        int size = (int)Math.Clamp(Math.Max(needed, wanted), InitialSizeMinBytes, Array.MaxLength);
+        int size = (int)Math.Clamp(Math.Max(needed, 2L * _buffer.Length), InitialSizeMinBytes, Array.MaxLength);
         byte[] larger = Unpacking.Arrays.Rent(size);
         _buffer.AsSpan(0, _written).CopyTo(larger);
         byte[] smaller = _buffer;

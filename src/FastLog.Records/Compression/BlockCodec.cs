@@ -38,10 +38,11 @@ internal abstract class BlockCodec : ICompressionCodec
             return;
         }
 
-        using var scratch = ScratchBuffer.Borrow();
         var length = checked((int)source.Length);
-        source.CopyTo(scratch.Writer.GetSpan(length));
-        scratch.Writer.Advance(length);
-        Decompress(scratch.Writer.WrittenSpan, ref output, isProduced);
+        using var scratch = ScratchBuffer.Borrow();
+        using var large = length > Unpacking.CommonBytesMax ? NativeBufferWriter.Rent(length) : null;
+        var joined = (large is null ? scratch.Writer.GetSpan(length) : large.GetSpan(length))[..length];
+        source.CopyTo(joined);
+        Decompress(joined, ref output, isProduced);
     }
 }

@@ -40,6 +40,12 @@ public sealed record BatchCheckOptions
     /// <summary>Whether to compute the CRC; false where it was checked just before.</summary>
     public bool ChecksCrc { get; init; } = true;
 
+    /// <summary>
+    /// Whether the records may unpack to more than <see cref="Unpacking.CommonBytesMax"/>. Such checks run one at a time,
+    /// so the caller's thread may wait.
+    /// </summary>
+    public bool IsLarge { get; init; }
+
     /// <summary>Which records to walk.</summary>
     public RecordWalk Walk { get; init; } = RecordWalk.All;
 

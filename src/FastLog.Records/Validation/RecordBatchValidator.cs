@@ -110,17 +110,17 @@ public static class RecordBatchValidator
         in RecordLimits limits,
         ref BatchSummary summary)
     {
-        using ScratchBuffer scratch = ScratchBuffer.Borrow();
-        int sizeMaxBytes = Math.Min(options.DecompressedSizeMaxBytes, Unpacking.SideBySideBytesMax);
-        _ = scratch.Writer.GetSpan((int)Math.Min(sizeMaxBytes, UsualRatioMax * records.Length));
-        BatchError error = Unpack(records, codec, scratch.Writer, sizeMaxBytes);
-        if (error == BatchError.DecompressedTooLarge && sizeMaxBytes < options.DecompressedSizeMaxBytes)
+        if (options.IsLarge)
         {
-            // Many threads may wait for their turn.
-            scratch.Writer.Release();
             return CheckLarge(records, header, codec, options, limits, ref summary);
         }
 
+        using ScratchBuffer scratch = ScratchBuffer.Borrow();
+        int sizeMaxBytes = Math.Min(options.DecompressedSizeMaxBytes, Unpacking.SideBySideBytesMax);
+        _ = scratch.Writer.GetSpan((int)Math.Min(sizeMaxBytes, UsualRatioMax * records.Length));
+        BatchError error = records.Length > Unpacking.SideBySideBytesMax
+            ? BatchError.DecompressedTooLarge
+            : Unpack(records, codec, scratch.Writer, sizeMaxBytes);
         return error == BatchError.None
             ? RecordWalker.Walk(scratch.Writer.WrittenSequence, header, options, limits, ref summary)
             : error;
@@ -136,8 +136,8 @@ public static class RecordBatchValidator
     {
         lock (Unpacking.OneAtATime)
         {
-            using var unpacked = new ChunkedBufferWriter();
             int sizeMaxBytes = Math.Min(options.DecompressedSizeMaxBytes, Unpacking.BytesMax);
+            using var unpacked = NativeBufferWriter.Rent(sizeMaxBytes + 1L);
             BatchError error = Unpack(records, codec, unpacked, sizeMaxBytes);
             return error == BatchError.None
                 ? RecordWalker.Walk(unpacked.WrittenSequence, header, options, limits, ref summary)

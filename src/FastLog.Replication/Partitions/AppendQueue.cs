@@ -9,7 +9,7 @@ namespace FastLog.Replication.Partitions;
 /// can. Otherwise it waits here, with all behind it, for a thread of the disk. The leader's checks count at the moment
 /// of the append. Writers bound what they queue. Thread-safe.
 /// </summary>
-public sealed class AppendQueue(Partition partition) : IDiskWork
+public sealed partial class AppendQueue(Partition partition) : IDiskWork
 {
     private const long NotWriting = long.MinValue;
 
@@ -34,8 +34,9 @@ public sealed class AppendQueue(Partition partition) : IDiskWork
             && _time.GetElapsedTime(since) >= DiskExecutor.HangingTime)
         || partition.Disk.IsHanging(DiskClass.Commit);
 
-    /// <summary>Whether the queue has not moved for as long, even if only other work keeps its disk busy.</summary>
-    public bool IsHeldUp => partition.Log.Writes.IsHanging;
+    /// <summary>Whether the queue has not moved for as long, even if only other work keeps its disk busy. Large
+    /// batches may be waiting for another log that hangs.</summary>
+    public bool IsHeldUp => partition.Log.Writes.IsHanging || Volatile.Read(ref _isPreparing);
 
     /// <summary>Appends a batch, refuses it, or queues it.</summary>
     /// <returns>Whether it is queued. The caller is then to call <see cref="Start"/> soon.</returns>
@@ -49,11 +50,24 @@ public sealed class AppendQueue(Partition partition) : IDiskWork
         }
 
         append.OnQueued();
+        var mustPrepare = false;
         lock (_lock)
         {
             append.IsDismissed = false;
-            _waiting.AddLast(append.Node);
             _undecidedCount++;
+            if (MustBePutOff(append))
+            {
+                mustPrepare = PutOff(append);
+            }
+            else
+            {
+                _waiting.AddLast(append.Node);
+            }
+        }
+
+        if (mustPrepare)
+        {
+            _ = PrepareAllAsync();
         }
 
         // The leader may have dismissed the others just before.
@@ -91,8 +105,8 @@ public sealed class AppendQueue(Partition partition) : IDiskWork
         bool wasWaiting;
         lock (_lock)
         {
-            wasWaiting = append.Node.List == _waiting;
-            if (!wasWaiting && !(evenIfBegun && append.Node.List == _begun && !append.IsDismissed))
+            wasWaiting = IsWaiting(append);
+            if (!wasWaiting && !(evenIfBegun && append.Node.List is not null && !append.IsDismissed))
             {
                 return;
             }
@@ -111,10 +125,10 @@ public sealed class AppendQueue(Partition partition) : IDiskWork
         {
             unwanted =
             [
-                .. from append in _begun.Concat(_waiting)
+                .. from append in _begun.Concat(_waiting).Concat(_unpacking).Concat(_putOff)
                    let error = partition.WhyUnwanted(append.Origin, append.IsAcksAll)
                    where error != ErrorCode.None && !append.IsDismissed
-                   select (append, error, append.Node.List == _waiting),
+                   select (append, error, IsWaiting(append)),
             ];
             unwanted.ForEach(one => MarkDismissed(one.Append, one.Error));
         }
@@ -149,7 +163,7 @@ public sealed class AppendQueue(Partition partition) : IDiskWork
         {
             if (append.IsDismissed)
             {
-                append.OnReleased();
+                Release(append);
             }
             else
             {
@@ -166,6 +180,27 @@ public sealed class AppendQueue(Partition partition) : IDiskWork
         next?.Invoke();
         Start();
     }
+
+    private static LeaderAppend? MoveFirst(LinkedList<LeaderAppend> from, LinkedList<LeaderAppend>? to)
+    {
+        if (from.First is not { } first)
+        {
+            return null;
+        }
+
+        from.Remove(first);
+        to?.AddLast(first);
+        return first.Value;
+    }
+
+    private static void Release(LeaderAppend append)
+    {
+        append.Turn?.Dispose();
+        append.Turn = null;
+        append.OnReleased();
+    }
+
+    private bool IsWaiting(LeaderAppend append) => append.Node.List == _waiting || append.Node.List == _putOff;
 
     private bool TryDecideNow(LeaderAppend append, out AppendOutcome outcome)
     {
@@ -202,8 +237,9 @@ public sealed class AppendQueue(Partition partition) : IDiskWork
     {
         try
         {
+            var records = append.Turn?.Repacked ?? append.Records;
             return FindRefusal(append) ?? partition.OutcomeOf(
-                partition.Log.Append(append.Records, append.Admission, append.Origin, partition.LeaderEpoch));
+                partition.Log.Append(records, append.Admission, append.Origin, partition.LeaderEpoch));
         }
         catch (Exception exception) when (partition.TryReportWaiterFault(exception))
         {
@@ -216,14 +252,7 @@ public sealed class AppendQueue(Partition partition) : IDiskWork
         lock (_lock)
         {
             isAlone = _waiting.Count == 1 && _begun.Count == 0 && _next is null;
-            if (_waiting.First is not { } first)
-            {
-                return null;
-            }
-
-            _waiting.Remove(first);
-            _begun.AddLast(first);
-            return first.Value;
+            return MoveFirst(_waiting, _begun);
         }
     }
 
@@ -231,13 +260,7 @@ public sealed class AppendQueue(Partition partition) : IDiskWork
     {
         lock (_lock)
         {
-            if (_begun.First is not { } first)
-            {
-                return null;
-            }
-
-            _begun.Remove(first);
-            return first.Value;
+            return MoveFirst(_begun, to: null);
         }
     }
 
@@ -253,9 +276,14 @@ public sealed class AppendQueue(Partition partition) : IDiskWork
     {
         append.IsDismissed = true;
         append.OnDecided(error);
-        if (append.Node.List == _waiting)
+        if (append.Node.List == _putOff)
         {
-            _waiting.Remove(append.Node);
+            CountPutOff(append, -1);
+        }
+
+        if (IsWaiting(append))
+        {
+            append.Node.List!.Remove(append.Node);
             _undecidedCount--;
         }
     }
@@ -273,7 +301,7 @@ public sealed class AppendQueue(Partition partition) : IDiskWork
 
         if (isReleased)
         {
-            append.OnReleased();
+            Release(append);
         }
     }
 }

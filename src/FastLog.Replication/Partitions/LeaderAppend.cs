@@ -18,7 +18,11 @@ public abstract class LeaderAppend
 
     public bool IsAcksAll { get; set; }
 
-    // The following four belong to the queue.
+    /// <summary>Where the batch came from, if from a client. It may pass the large batches of other connections.
+    /// </summary>
+    public object? Connection { get; set; }
+
+    // The following five belong to the queue.
     internal LinkedListNode<LeaderAppend> Node { get; }
 
     internal BatchAdmission Admission { get; set; }
@@ -26,6 +30,8 @@ public abstract class LeaderAppend
     internal AppendOutcome Outcome { get; set; }
 
     internal bool IsDismissed { get; set; }
+
+    internal LargeTurn? Turn { get; set; }
 
     /// <summary>The writer's own check, when all earlier batches are decided. It may be asked twice.</summary>
     public virtual AppendOutcome? FindRefusal() => null;

@@ -84,8 +84,8 @@ internal static class CertificateStores
         catch (CryptographicException e)
         {
             throw new FormatException(
-                $"{key}: {Shown(path)} cannot be used: {Quoted.Plain(e.Message)} (expected PEM, PKCS12 or JKS, and "
-                + "its password)",
+                $"{key}: {Shown(path)} cannot be used: {Quoted.Plain(e.Message)} (expected an undamaged PEM, PKCS12 or "
+                + "JKS file, and its password if it has one)",
                 e);
         }
     }

@@ -10,6 +10,7 @@ namespace FastLog.Storage;
 public readonly struct BatchAdmission
 {
     private static readonly BatchCheckOptions ClientOptions = BatchCheckOptions.Client with { ToleratesMisnumbered = true };
+    private static readonly BatchCheckOptions LargeOptions = ClientOptions with { IsLarge = true };
 
     /// <summary>Why the records are refused; None when they are not.</summary>
     public AppendError Error { get; private init; }
@@ -20,6 +21,10 @@ public readonly struct BatchAdmission
 
     /// <summary>How the batch is packed anew before it is written; null when it is written as it came.</summary>
     public BatchReencoding? Reencoding { get; private init; }
+
+    /// <summary>Whether the batch is not judged yet, because unpacking or repacking it would keep a thread for long.
+    /// <see cref="PartitionLog.Prepare"/> does that.</summary>
+    public bool IsPutOff { get; private init; }
 
     /// <summary>What lets a transactional batch in; null when nobody asks.</summary>
     public TransactionGuard? Guard { get; init; }
@@ -40,7 +45,8 @@ public readonly struct BatchAdmission
     public long MaxTimestampMs { get; private init; }
 
     /// <summary>Judges a producer's records: exactly one sound batch of magic 2 within the topic's rules.</summary>
-    public static BatchAdmission OfClient(in ReadOnlySequence<byte> records, LogConfig config, long nowMs)
+    public static BatchAdmission OfClient(
+        in ReadOnlySequence<byte> records, LogConfig config, long nowMs, bool wasPutOff = false)
     {
         if (!RecordBatchHeader.TryRead(records, out RecordBatchHeader header))
             return Refuse(AppendError.CorruptMessage, "The records are shorter than a batch header.");
@@ -53,14 +59,20 @@ public readonly struct BatchAdmission
         if (RefuseHeader(header) is { } refusal)
             return refusal;
         BatchError error = RecordBatchValidator.Check(
-            records, header, ClientOptions, LimitsOf(config, nowMs), out BatchSummary summary);
+            records, header, wasPutOff ? LargeOptions : ClientOptions, LimitsOf(config, nowMs), out var summary);
+        if (error == BatchError.DecompressedTooLarge && !wasPutOff)
+            return new BatchAdmission { IsPutOff = true };
         if (error != BatchError.None)
             return Refuse(ErrorOf(error), MessageOf(error), RecordRefusals.OfMalformed(summary.BadRecordIndex));
         if (header.TimestampType == TimestampType.LogAppendTime)
             return Refuse(AppendError.InvalidTimestamp, RecordRefusals.TimestampsMessage, RecordRefusals.OfAppendTime(header.RecordsCount));
         if (summary.Faults is { } faults)
             return RefuseRecords(faults, config, nowMs);
-        BatchReencoding? reencoding = BatchReencoding.Of(header, summary, config);
+        BatchReencoding? reencoding = BatchReencoding.Of(header, summary, config.CompressionType);
+        if (reencoding is { IsLarge: true } && !wasPutOff)
+            return new BatchAdmission { IsPutOff = true };
+        if (reencoding?.PlainBytes > Unpacking.BytesMax)
+            return Refuse(AppendError.MessageTooLarge, MessageOf(BatchError.DecompressedTooLarge));
         if (reencoding is null && header.TotalSizeInBytes > config.SegmentBytes)
             return TooLargeForSegment;
         return new BatchAdmission
@@ -75,15 +87,11 @@ public readonly struct BatchAdmission
     }
 
     /// <summary>What holds of the batch when it was packed anew: its size is another one, and so are the bounds' answers.</summary>
-    public BatchAdmission AfterReencoding(BatchError error, in ReadOnlySequence<byte> reencoded, LogConfig config)
+    public BatchAdmission AfterReencoding(in ReadOnlySequence<byte> reencoded, LogConfig config)
     {
-        if (error == BatchError.UnsupportedCompression)
+        if (reencoded.Length > config.MaxMessageBytes)
             return Refuse(
-                AppendError.UnsupportedCompressionType,
-                "The topic's compression.type is not supported by this broker.");
-        if (error != BatchError.None)
-            return Refuse(
-                ErrorOf(error),
+                AppendError.MessageTooLarge,
                 "The batch is larger than max.message.bytes after recompression with the topic's compression.type.");
         if (reencoded.Length > config.SegmentBytes)
             return TooLargeForSegment;

@@ -17,6 +17,9 @@ public sealed partial class PartitionLog
     // The count of elections when the running append was judged.
     private int _judgedElectionsCount;
 
+    /// <summary>Lets the logs of a directory take turns with their large batches.</summary>
+    public SemaphoreSlim LargeBatches => Set.Store.Resources.LargeBatches;
+
     /// <summary>What was appended since the log was opened; bytes as they lie in the log.</summary>
     public (long Bytes, long Records, long Batches) Totals =>
         (Volatile.Read(ref _appendedBytes), Volatile.Read(ref _appendedRecords), Volatile.Read(ref _appendedBatches));
@@ -109,6 +112,28 @@ public sealed partial class PartitionLog
         return guard is null ? admission : admission with { Guard = guard };
     }
 
+    /// <summary>Does the costly part of admitting a producer's batch: it judges one that was put off, and packs it anew
+    /// where the topic has another compression.type. It may wait for other threads that do the same.</summary>
+    /// <param name="records">The batch.</param>
+    /// <param name="admission">What <see cref="Admit"/> has said of it.</param>
+    /// <param name="reencoder">Holds the new batch until it is released.</param>
+    /// <param name="repacked">What is to be appended in place of the batch; null for the batch itself.</param>
+    public BatchAdmission Prepare(
+        in ReadOnlySequence<byte> records,
+        in BatchAdmission admission,
+        BatchReencoder reencoder,
+        out ReadOnlySequence<byte>? repacked)
+    {
+        LogConfig config = Config;
+        BatchAdmission judged = admission.IsPutOff
+            ? BatchAdmission.OfClient(records, config, Set.NowMs, wasPutOff: true) with { Guard = admission.Guard }
+            : admission;
+        repacked = judged.Reencoding is { } how
+            ? reencoder.Reencode(records, judged.First, how, config.CompressionLevelOf(how.Target))
+            : null;
+        return repacked is { } batch ? judged.AfterReencoding(batch, config) : judged;
+    }
+
     /// <returns>Null when the batches need the disk and may use only memory.</returns>
     private AppendResult? TryAppend(
         in ReadOnlySequence<byte> records,
@@ -122,8 +147,8 @@ public sealed partial class PartitionLog
         bool mayGather = Gathering.IsGathering && !admission.HasAbort;
         if (reach == Reach.Memory && !mayGather && Set.IsUsable)
             return null;
-        if (admission.Reencoding is { } reencoding)
-            return AppendReencoded(records, admission, reencoding, leaderEpoch, reach);
+        if (admission.IsPutOff || admission.Reencoding is not null)
+            return PrepareAndAppend(records, admission, leaderEpoch, reach);
         // A thread of the disk tries memory first too. Its pause would send the next append to the disk, and so on.
         Outcome? outcome = !Set.IsUsable ? Unusable
             : mayGather ? AppendInMemory(records, admission, origin, leaderEpoch)
@@ -135,61 +160,17 @@ public sealed partial class PartitionLog
         return outcome?.Result;
     }
 
-    // For a compression.type that differs from the producer's.
     // Packed before the log's lock is taken: several producers of one partition pack side by side.
-    private AppendResult? AppendReencoded(
-        in ReadOnlySequence<byte> records,
-        in BatchAdmission admission,
-        BatchReencoding reencoding,
-        int leaderEpoch,
-        Reach reach)
+    private AppendResult? PrepareAndAppend(
+        in ReadOnlySequence<byte> records, in BatchAdmission admission, int leaderEpoch, Reach reach)
     {
-        if (TryAppendReencoded(records, admission, reencoding, leaderEpoch, reach, isLarge: false, out var result)
-            || reach == Reach.Memory)
-        {
-            return result;
-        }
-
-        // A large batch keeps its buffer while it waits for the disk, so only one of the disk's threads has one.
-        lock (Set.Store.Resources.LargeRepacking)
-        {
-            TryAppendReencoded(records, admission, reencoding, leaderEpoch, reach, isLarge: true, out result);
-            return result;
-        }
-    }
-
-    /// <returns>False when the batch has to be packed as a large one.</returns>
-    private bool TryAppendReencoded(
-        in ReadOnlySequence<byte> records,
-        in BatchAdmission admission,
-        BatchReencoding reencoding,
-        int leaderEpoch,
-        Reach reach,
-        bool isLarge,
-        out AppendResult? result)
-    {
-        LogConfig config = Config;
+        if (reach == Reach.Memory && (admission.IsPutOff || BatchReencoder.IsBusy))
+            return null;
         BatchReencoder reencoder = _reencoder ??= new BatchReencoder();
         try
         {
-            BatchError error = reencoder.Reencode(
-                records,
-                admission.First,
-                reencoding.Target,
-                config.CompressionLevelOf(reencoding.Target),
-                reencoding.Renumbers,
-                config.MaxMessageBytes,
-                isLarge,
-                out ReadOnlySequence<byte> reencoded);
-            if (error == BatchError.DecompressedTooLarge && !isLarge)
-            {
-                result = null;
-                return false;
-            }
-
-            BatchAdmission final = admission.AfterReencoding(error, reencoded, config);
-            result = TryAppend(reencoded, final, AppendOrigin.Client, leaderEpoch, reach);
-            return true;
+            BatchAdmission final = Prepare(records, admission, reencoder, out var repacked);
+            return TryAppend(repacked ?? records, final, AppendOrigin.Client, leaderEpoch, reach);
         }
         finally
         {

@@ -42,8 +42,8 @@ public sealed class DirectoryResources
     /// <summary>Where appends may be gathered; null when they must be written at once.</summary>
     public TailCache? TailCache { get; }
 
-    /// <summary>Held while a large batch is packed with another codec and written.</summary>
-    public Lock LargeRepacking { get; } = new();
+    /// <summary>Held while a large batch is unpacked, and until it is written if it was packed anew.</summary>
+    public SemaphoreSlim LargeBatches { get; } = new(1);
 
     public required OpenSegmentFiles OpenFiles { get; init; }
 
