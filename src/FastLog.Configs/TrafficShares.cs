@@ -13,6 +13,10 @@ public readonly record struct TrafficShares(long QueuedBytes)
     /// </summary>
     public const int RequestOverheadBytes = 2048;
 
+    /// <summary>A Metadata request with thousands of names takes about so many times its size while it is handled.
+    /// </summary>
+    public const int DecodedFactor = 4;
+
     private const long MiB = 1024 * 1024;
 
     /// <summary>The part of the queued bytes for writes and for the requests of nodes.</summary>

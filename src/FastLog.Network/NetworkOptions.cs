@@ -70,6 +70,10 @@ public sealed record NetworkOptions
     /// <summary>What a pending request counts beside its bytes, for the objects that wait with it.</summary>
     public int RequestOverheadBytes { get; init; }
 
+    /// <summary>How many times its size a long request outside of all streams counts, for the objects that it is
+    /// decoded to.</summary>
+    public int DecodedFactor { get; init; } = 1;
+
     /// <summary>The large buffers of all connections: half for receiving, and half for sending.</summary>
     public long BufferBytesMax { get; init; } = 1024L * 1024 * 1024;
 

@@ -119,6 +119,28 @@ public sealed partial class MemoryBoundTests
     }
 
     [Fact]
+    public void A_fast_sender_goes_ahead_of_a_newer_request_whose_sender_was_slow_before()
+    {
+        var budget = new ArrivalBudget(bytesMax: 100, requestBytesMax: 100_000);
+        var (oldest, ahead, between, fast, slow) = (Ask(), Ask(), Ask(), Ask(), Ask(wasSlow: true));
+        Assert.Equal([false, false, true, true, true], [.. new[] { oldest, ahead, between, fast, slow }.Select(Waits)]);
+
+        budget.Release(ahead);
+
+        Assert.Equal([true, false, true], [Waits(between), Waits(fast), Waits(slow)]);
+
+        static bool Waits(ArrivalBudget.Claim claim) => claim.IsWaiting;
+
+        ArrivalBudget.Claim Ask(bool wasSlow = false)
+        {
+            var claim = new ArrivalBudget.Claim(() => { }) { IsSlow = wasSlow };
+            budget.Open(claim, sizeBytes: 20_000, isOfNode: false);
+            budget.TryReserve(claim, arrivedBytes: 0, wantedBytes: 20_000);
+            return claim;
+        }
+    }
+
+    [Fact]
     public void Only_one_of_the_largest_requests_exceeds_the_bound()
     {
         var budget = new ArrivalBudget(bytesMax: 100, requestBytesMax: 100_000);

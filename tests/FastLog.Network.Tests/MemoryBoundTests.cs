@@ -186,6 +186,20 @@ public sealed partial class MemoryBoundTests
     }
 
     [Fact]
+    public async Task A_long_request_counts_with_the_objects_that_it_is_decoded_to()
+    {
+        await using var host = new TestHost(Options with { DecodedFactor = 4 }, new ManualClock());
+        host.Processor.OnRequest = host.Processor.HoldShort;
+        host.Processor.FindStream = (in _) => null;
+        using var peer = host.Connect();
+
+        await peer.SendFrameAsync(new byte[100_000]);
+
+        await Until.True(() => host.Processor.Held.Count == 1, "the request is taken");
+        Assert.Equal(400_000, host.Listener.QueuedBytes);
+    }
+
+    [Fact]
     public async Task Answers_that_nobody_reads_do_not_delay_a_write()
     {
         var options = Options with { WriteBytesMax = 1_000_000, SocketSendBufferBytes = 10_000 };

@@ -92,6 +92,7 @@ public sealed class RequestListener : IAsyncDisposable
             WriteBytesMax = shares.WriteBytes,
             ConnectionQueuedBytesMax = shares.ConnectionQueuedBytes,
             RequestOverheadBytes = TrafficShares.RequestOverheadBytes,
+            DecodedFactor = TrafficShares.DecodedFactor,
             LoginBytesMax = shares.LoginBytes,
             BufferBytesMax = shares.BufferBytes,
             KernelBytesMax = MemoryDefaults.LimitsSockets(config) ? shares.KernelBytes : -1,

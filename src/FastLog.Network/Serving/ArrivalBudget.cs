@@ -55,6 +55,7 @@ public sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
         }
 
         (claim.Budget, claim.SizeBytes) = (this, sizeBytes);
+        (claim.MayGoAhead, claim.IsSlow) = (!claim.IsSlow, false);
         (claim.Line, claim.Number) = (_lines[index], Interlocked.Increment(ref _lastNumber));
     }
 
@@ -103,7 +104,7 @@ public sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
             {
                 line.Oldest = GrantBeyond(claim);
             }
-            else if (line.HasPlaceForNewest)
+            else if (line.HasPlaceForNewest && claim.MayGoAhead)
             {
                 line.Newest = GrantBeyond(claim);
             }
@@ -123,7 +124,7 @@ public sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
     {
         lock (_gate)
         {
-            if (claim.Line is not { Waiting.Last.Value: { } newest } line || line.Newest != claim
+            if (claim.Line is not { } line || line.Newest != claim || line.FindNewest() is not { } newest
                 || newest.Number < claim.Number
                 || Interlocked.Read(ref _reservedBytes) + claim.ReservedBytes
                     > bytesMax + Math.Max(bytesMax / 4, PinnedBlockPool.LargestPooledBytes))
@@ -202,7 +203,7 @@ public sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
     private Claim? GrantNext(Line line) =>
         line.Waiting.First?.Value is not { } first ? null
         : line.Oldest is null ? line.Oldest = GrantBeyond(first)
-        : line.HasPlaceForNewest ? line.Newest = GrantBeyond(line.Waiting.Last!.Value)
+        : line.HasPlaceForNewest && line.FindNewest() is { } newest ? line.Newest = GrantBeyond(newest)
         : TryGrantWithin(first) ? first
         : null;
 
@@ -252,6 +253,18 @@ public sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
 
         public bool HasPlaceForNewest => LetsNewestAhead && Newest is null;
 
+        /// <summary>The newest waiting request that may go ahead; null for none.</summary>
+        public Claim? FindNewest()
+        {
+            var place = Waiting.Last;
+            while (place is { Value.MayGoAhead: false })
+            {
+                place = place.Previous;
+            }
+
+            return place?.Value;
+        }
+
         public void Add(Claim claim)
         {
             if (Waiting.Last is not { } last || last.Value.Number < claim.Number)
@@ -287,6 +300,12 @@ public sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
 
         /// <summary>The age of its request: a newer one has a higher number.</summary>
         public long Number { get; set; }
+
+        /// <summary>Whether its sender has kept this request waiting. The next one then does not go ahead.</summary>
+        public bool IsSlow { get; set; }
+
+        /// <summary>Whether it may get the place of the newest. That is for recent requests of fast senders.</summary>
+        public bool MayGoAhead { get; set; }
 
         public long ArrivedBytes { get; set; }
 

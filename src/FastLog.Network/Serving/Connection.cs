@@ -18,8 +18,9 @@ namespace FastLog.Network;
 /// </remarks>
 public sealed class Connection
 {
-    /// <summary>How long a request that went ahead of older ones keeps that place from a newer one.</summary>
-    private const int AheadSecondsMax = 2;
+    /// <summary>A sender that takes so long for one request is slow, and does not keep a place ahead of others.
+    /// </summary>
+    private const int SlowSeconds = 2;
 
     private readonly ServingContext _context;
     private readonly TransportLayer _transport;
@@ -36,7 +37,8 @@ public sealed class Connection
     private ConnectionMute? _mute;
     private int _isClosed;
     private StallWatch _receiveWatch;
-    private StallWatch _aheadWatch;
+    private StallWatch _slowWatch;
+    private StallWatch _ageWatch;
     private StallWatch _sendWatch;
     private (int Received, int Unsent) _kernelBytes;
     private volatile PeerKind _kind;
@@ -358,9 +360,16 @@ public sealed class Connection
         bool holdsRequest = claim.ReservedBytes > 0 && !Queue.IsWaitingForOthers;
         bool holdsAnswers =
             Queue.IsSending && Queue.Bytes >= PinnedBlockPool.SmallBytes + _context.Options.RequestOverheadBytes;
-        if (_aheadWatch.IsStalled(holdsRequest && claim.Line?.Newest == claim, claim.Number, AheadSecondsMax))
+        if (_slowWatch.IsStalled(holdsRequest, claim.Number, SlowSeconds))
         {
+            (claim.IsSlow, claim.MayGoAhead) = (true, false);
             claim.Budget?.LetNewerPass(claim);
+        }
+
+        // Otherwise a crowd of slow senders would keep the place taken, one after the other.
+        if (_ageWatch.IsStalled(claim.IsOpen, claim.Number))
+        {
+            claim.MayGoAhead = false;
         }
 
         var isRequestInTheWay =

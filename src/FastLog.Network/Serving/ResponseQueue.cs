@@ -123,7 +123,8 @@ public sealed partial class ResponseQueue(
         PendingResponse response, RequestStream? stream, long bytes, long chargedBytes, bool isReserved)
     {
         response.Queue = this;
-        response.ChargedBytes = bytes + options.RequestOverheadBytes;
+        var factor = stream is null && bytes > PinnedBlockPool.MediumBytes ? options.DecodedFactor : 1;
+        response.ChargedBytes = (factor * bytes) + options.RequestOverheadBytes;
         response.IsWrite = IsWrite(stream);
         lock (_gate)
         {
