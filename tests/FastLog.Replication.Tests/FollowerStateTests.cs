@@ -100,7 +100,7 @@ public sealed class FollowerStateTests
     }
 
     [Fact]
-    public void Who_gets_no_records_for_a_while_is_fetched_with_the_idle()
+    public void A_mirror_that_gets_no_records_for_a_while_is_fetched_with_the_idle()
     {
         var state = new FollowerState(0, BackoffMsMax);
         Assert.Equal(FetchLane.CatchUp, state.LaneAt(nowMs: 0));

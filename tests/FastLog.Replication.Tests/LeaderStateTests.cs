@@ -359,6 +359,55 @@ public sealed class LeaderStateTests
         Assert.NotNull(leader.TryExpand(2));
     }
 
+    [Fact]
+    public void The_requests_of_a_session_count_as_fetches_until_it_forgets_the_partition()
+    {
+        var (leader, requests) = (Lead([1, 2]), new SessionRequests());
+        var presence = FetchIn(requests, leader);
+
+        requests.Newest = new(AtMs: 9_000, DueMs: 9_500);
+        Assert.True(leader.IsFollowed(nowMs: 9_800));
+        presence.End();
+        requests.Newest = new(AtMs: 9_500, DueMs: 10_000);
+
+        Assert.Equal((true, false), (leader.IsFollowed(nowMs: 9_800), leader.IsFollowed(nowMs: 9_801)));
+    }
+
+    [Fact]
+    public void The_session_that_a_partition_leaves_may_be_the_last_to_name_it()
+    {
+        var (leader, next) = (Lead([1, 2]), new SessionRequests());
+        FetchIn(next, leader);
+        FetchIn(new SessionRequests(), leader).End();
+
+        next.Newest = new(AtMs: 9_000, DueMs: 9_500);
+
+        Assert.True(leader.IsFollowed(nowMs: 9_000));
+    }
+
+    [Fact]
+    public void A_follower_at_rest_has_its_full_time_for_a_new_record_and_no_more()
+    {
+        var (leader, requests) = (Lead([1, 2]), new SessionRequests());
+        FetchIn(requests, leader);
+        requests.Newest = new(AtMs: 9_000, DueMs: 9_500);
+        leader.NoteSessions(++_end);
+
+        requests.Newest = new(AtMs: 9_900, DueMs: 10_400);
+        leader.NoteSessions(_end);
+
+        Assert.Null(leader.TryShrink(_end, 9_000 + LagMsMax));
+        Assert.NotNull(leader.TryShrink(_end, 9_001 + LagMsMax));
+    }
+
+    private FollowerPresence FetchIn(SessionRequests requests, LeaderState leader)
+    {
+        var presence = new FollowerPresence(requests);
+        Assert.Equal(ErrorCode.None, leader.OnFetch(new(2, 200, _end, 0) { Presence = presence }, _end, nowMs: 0));
+        presence.Begin();
+        return presence;
+    }
+
     // All is committed, and then the controller takes one of three out of the in-sync replicas.
     private LeaderState LeadWithout(int former)
     {

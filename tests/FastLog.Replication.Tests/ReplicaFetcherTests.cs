@@ -163,32 +163,63 @@ public sealed partial class ReplicaFetcherTests : IAsyncLifetime
         }
     }
 
+    [Theory]
+    [InlineData(100)]
+    [InlineData(10_000)]
+    [Trait("Speed", "Slow")]
+    public async Task A_round_looks_only_at_the_partitions_that_have_changed(int partitionsCount)
+    {
+        var tail = _lanes[(int)FetchLane.Tail];
+        var followers = Enumerable.Range(1, partitionsCount - 1).Select(index => Create(_directory, index))
+            .Prepend(_log).Select(log => Follow(log)).ToList();
+        followers.ForEach(follower => follower.OnAnswer(new FetchAsk(Epoch, 0, -1, 0), new() { HighWatermark = 0 }));
+        followers.ForEach(tail.Add);
+        var fetch = await _leader.NextFetchAsync();
+        await GoOnAsync();
+        await GoOnAsync();
+
+        var looksCount = tail.LooksCount;
+        Fill(fetch, highWatermark: 0);
+        await GoOnAsync();
+        Assert.Equal([(0, 10)], fetch.Asked);
+        Assert.Equal(1, tail.LooksCount - looksCount);
+
+        followers[7].Stop(ErrorCode.NotLeaderOrFollower);
+        await GoOnAsync();
+        Assert.Equal([7], fetch.Forgotten);
+
+        looksCount = tail.LooksCount;
+        _clock.Advance(100);
+        await GoOnAsync();
+        Assert.Equal(64, tail.LooksCount - looksCount);
+
+        async Task GoOnAsync()
+        {
+            fetch.Response.SessionId = 7;
+            fetch = await AnswerAndGoOnAsync(fetch);
+        }
+    }
+
     [Fact]
-    public async Task A_partition_at_rest_stays_in_the_session_and_is_looked_at_after_an_answer_or_a_sweep()
+    public async Task A_sweep_tells_the_leader_what_retention_has_done_to_a_partition_at_rest()
     {
         var follower = Follow(_log);
         follower.OnAnswer(new FetchAsk(Epoch, 0, -1, 0), new() { HighWatermark = 0, Records = NextRecords() });
         await Wait.UntilAsync(() => _log.DurableEndOffset == 10);
         _lanes[(int)FetchLane.Tail].Add(follower);
         var fetch = await _leader.NextFetchAsync();
-        Fill(fetch, highWatermark: 10);
         await GoOnAsync();
-        Assert.Equal([(0, 20)], fetch.Asked);
 
-        follower.OnAnswer(new FetchAsk(Epoch, 20, Epoch, 0), new() { HighWatermark = 20, Records = NextRecords() });
-        await Wait.UntilAsync(() => _log.DurableEndOffset == 30);
-        await GoOnAsync();
-        Assert.Empty(fetch.Asked);
-
+        _log.AdvanceLogStart(5);
         _clock.Advance(100);
         await GoOnAsync();
-        Assert.Equal([(0, 30)], fetch.Asked);
+
+        Assert.Equal([(0, 10)], fetch.Asked);
 
         async Task GoOnAsync()
         {
             fetch.Response.SessionId = 7;
-            fetch.Answered.SetResult();
-            fetch = await _leader.NextFetchAsync();
+            fetch = await AnswerAndGoOnAsync(fetch);
         }
     }
 
@@ -362,6 +393,8 @@ public sealed partial class ReplicaFetcherTests : IAsyncLifetime
         public TaskCompletionSource Answered { get; } = new();
 
         public required (int Partition, long Offset)[] Asked { get; init; }
+
+        public required int[] Forgotten { get; init; }
     }
 
     private sealed class Leader : ILeaderConnector, ILeaderConnection, IDisposable
@@ -392,6 +425,7 @@ public sealed partial class ReplicaFetcherTests : IAsyncLifetime
             var fetch = new Fetch(asked.FetchOffset, asked.DurableOffset, StreamNumber, request.MaxWaitMs, response)
             {
                 Asked = [.. partitions.Select(one => (one.Partition, one.FetchOffset)).Order()],
+                Forgotten = [.. request.ForgottenTopicsData.SelectMany(topic => topic.Partitions)],
             };
             response.Responses.Clear();
             _fetches.Writer.TryWrite(fetch);

@@ -39,4 +39,7 @@ public readonly record struct FetchLimits(
     public ReadIsolation Isolation => ReadCommitted ? ReadIsolation.ReadCommitted
         : IsFollower ? ReadIsolation.Follower
         : ReadIsolation.ReadUncommitted;
+
+    /// <summary>A follower's request with these limits.</summary>
+    public FollowerRequest ArrivedAt(long nowMs) => new(nowMs, nowMs + MaxWaitMs);
 }

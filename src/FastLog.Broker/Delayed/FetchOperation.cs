@@ -81,11 +81,17 @@ public sealed class FetchOperation(
     /// <summary>Reads and answers, now or later. The caller must not touch the operation afterwards.</summary>
     public void Start()
     {
+        var startMs = _limits.IsFollower ? replicas.NowMs : 0;
         if (_session.Session is { } session)
         {
             lock (session)
             {
-                session.Begin(_reads, _limits, wheel.ElapsedMs());
+                if (!session.Streams)
+                {
+                    session.Sweep(replicas, _limits, wheel.ElapsedMs());
+                }
+
+                session.Begin(_reads);
             }
         }
         else
@@ -100,6 +106,7 @@ public sealed class FetchOperation(
             // The high watermark may move, and a producer get its answer.
             using var answer = FollowUp.Offer();
             _reads.TellLeaders(replicas, _limits);
+            _session.Session?.Requests.Newest = _limits.ArrivedAt(startMs);
         }
 
         Run();
@@ -190,7 +197,7 @@ public sealed class FetchOperation(
             {
                 lock (session)
                 {
-                    session.GoOn(_reads, final ? wheel.ElapsedMs() : null);
+                    session.GoOn(_reads, replicas, _limits, final ? wheel.ElapsedMs() : null);
                 }
 
                 _reads.Check(_context, _limits);

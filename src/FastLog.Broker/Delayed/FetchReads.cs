@@ -153,6 +153,8 @@ public sealed class FetchReads
     public static void TellLeader(
         ref PartitionRead read, ReplicaRegistry replicas, in FetchLimits limits, long sentOffset)
     {
+        var presence = read.InSession?.Presence;
+        presence?.End();
         Locate(ref read, replicas, limits);
         if (read.Error != ErrorCode.None || read.Partition is not { } partition)
         {
@@ -173,8 +175,13 @@ public sealed class FetchReads
             {
                 FetchOffset = sentOffset,
                 WaitMsMax = limits.MaxWaitMs,
+                Presence = presence,
             };
             read.Refusal = partition.OnFollowerFetch(fetch);
+            if (read.Refusal == ErrorCode.None)
+            {
+                presence?.Begin();
+            }
         }
     }
 

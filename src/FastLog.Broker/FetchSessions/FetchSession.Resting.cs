@@ -6,16 +6,18 @@ namespace FastLog.Broker.FetchSessions;
 
 /// <content>
 /// A partition whose fetcher has all of it rests: fetches pass it over until its log wakes it or a request names it.
-/// What moves no offset (a new leader epoch, a later log start, a lost right) is found by a sweep over all partitions.
+/// What moves no offset (a new leader epoch, a later log start, a lost right) is found by a sweep. After a change of
+/// the cluster that takes all partitions, and otherwise a few in turn, so its cost is the same among many.
 /// </content>
 public sealed partial class FetchSession
 {
     /// <summary>The usual wait of a fetch, which hears of such things no sooner.</summary>
     internal const int ConsumerSweepMs = 500;
 
-    /// <summary>A sweep also tells each partition that its follower is alive, well before that counts as late.
-    /// </summary>
+    /// <summary>A follower's sweep also lets it join the in-sync replicas of a partition without new records.</summary>
     internal const int FollowerSweepMs = 100;
+
+    internal const int SweptMax = 64;
 
     private readonly LinkedList<SessionPartition> _resting = new();
 
@@ -27,34 +29,53 @@ public sealed partial class FetchSession
     // Those of the newest fetch. An older one, whose client has given up on it, takes no more partitions.
     private FetchReads? _reads;
     private long _sweepAtMs;
-    private int _sweptWaitMs;
+    private (long ChangesCount, int FollowerId, long FollowerEpoch) _sweptAllAt;
     private bool _isClosed;
 
-    /// <summary>A fetch begins: gives it the partitions that may have news.</summary>
-    public void Begin(FetchReads reads, in FetchLimits limits, long nowMs)
+    /// <summary>Ends the rest of some partitions or of all, if that is due. A request calls it when it arrives.
+    /// </summary>
+    public void Sweep(ReplicaRegistry replicas, in FetchLimits limits, long nowMs)
     {
-        // A leader expects its follower's next fetch by the wait that it heard of last.
-        var sweeps = nowMs >= _sweepAtMs || limits.IsFollower != Privileged
-            || (Privileged && limits.MaxWaitMs > _sweptWaitMs);
-        if (sweeps)
+        // A late request may have waited while this leader was replaced, which each partition has to know.
+        var isUnusual = limits.IsFollower != Privileged || (Privileged && Requests.Newest.IsNextLate(replicas.NowMs));
+        if (nowMs < _sweepAtMs && !isUnusual)
         {
-            _sweepAtMs = nowMs + (Privileged ? FollowerSweepMs : ConsumerSweepMs);
-            _sweptWaitMs = limits.MaxWaitMs;
+            return;
         }
 
+        var situation = (replicas.ChangesCount, limits.FollowerId, limits.FollowerEpoch);
+        var count = isUnusual || situation != _sweptAllAt ? int.MaxValue : SweptMax;
+        (_sweepAtMs, _sweptAllAt) = (nowMs + (Privileged ? FollowerSweepMs : ConsumerSweepMs), situation);
+        for (; count > 0 && _resting.First is { } longest; count--)
+        {
+            longest.Value.MoveTo(_ready);
+            _isChanged = true;
+        }
+    }
+
+    /// <summary>A fetch begins: gives it the partitions that may have news.</summary>
+    public void Begin(FetchReads reads)
+    {
         _reads = reads;
         AddReady(reads);
-        AddWoken(reads, sweeps);
+        AddWoken(reads);
     }
 
     /// <summary>Gives a fetch that has waited the partitions that were woken meanwhile.</summary>
     /// <param name="reads">What the fetch has so far.</param>
-    /// <param name="expiredAtMs">The time, if its wait is up. It then sweeps if that is due.</param>
-    public void GoOn(FetchReads reads, long? expiredAtMs)
+    /// <param name="replicas">Where the partitions are.</param>
+    /// <param name="limits">Those of the fetch.</param>
+    /// <param name="expiredAtMs">The time, if its wait is up. A consumer's fetch then sweeps if that is due.</param>
+    public void GoOn(FetchReads reads, ReplicaRegistry replicas, in FetchLimits limits, long? expiredAtMs)
     {
         if (reads != _reads)
         {
             return;
+        }
+
+        if (expiredAtMs is { } nowMs && !limits.IsFollower && !Privileged && !reads.IsWithinPass)
+        {
+            Sweep(replicas, limits, nowMs);
         }
 
         if (_isChanged && !reads.IsWithinPass)
@@ -63,7 +84,7 @@ public sealed partial class FetchSession
             AddReady(reads);
         }
 
-        AddWoken(reads, sweeps: expiredAtMs >= _sweepAtMs);
+        AddWoken(reads);
     }
 
     /// <summary>Lets a partition rest if its fetcher was told all, and all is committed.</summary>
@@ -147,9 +168,9 @@ public sealed partial class FetchSession
         }
     }
 
-    private void AddWoken(FetchReads reads, bool sweeps)
+    private void AddWoken(FetchReads reads)
     {
-        while ((TakeWoken() ?? (sweeps ? _resting.First?.Value : null)) is { } known)
+        while (TakeWoken() is { } known)
         {
             if (known.Node.List == _resting)
             {

@@ -1,4 +1,5 @@
 using FastLog.Protocol;
+using FastLog.Replication;
 
 namespace FastLog.Broker.FetchSessions;
 
@@ -22,6 +23,9 @@ public sealed partial class FetchSession(int id, bool usesTopicIds, bool privile
 
     /// <summary>Whether each answer goes on where the one before it ended. The first fetch decides that.</summary>
     public bool Streams { get; set; }
+
+    /// <summary>Tells the leaders of all partitions that their follower is alive.</summary>
+    public SessionRequests Requests { get; } = new();
 
     /// <summary>Epoch that the next incremental request must carry.</summary>
     public int NextEpoch { get; private set; } = 1;
@@ -81,6 +85,7 @@ public sealed partial class FetchSession(int id, bool usesTopicIds, bool privile
         {
             known.MoveTo(null);
             known.StopWatching();
+            known.Presence?.End();
             _isChanged |= Streams;
         }
     }

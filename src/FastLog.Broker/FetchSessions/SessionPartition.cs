@@ -1,4 +1,5 @@
 using FastLog.Protocol;
+using FastLog.Replication;
 using FastLog.Replication.Partitions;
 
 namespace FastLog.Broker.FetchSessions;
@@ -10,10 +11,14 @@ public sealed class SessionPartition : IOffsetWaiter
     private volatile Partition? _watched;
     private (long EndOffset, int Epoch)? _sent;
 
-    public SessionPartition(FetchSession session) => (_session, Node) = (session, new(this));
+    public SessionPartition(FetchSession session) =>
+        (_session, Node, Presence) = (session, new(this), session.Privileged ? new(session.Requests) : null);
 
     /// <summary>Its place among the ready or the resting partitions; in neither list once it is forgotten.</summary>
     public LinkedListNode<SessionPartition> Node { get; }
+
+    /// <summary>Lets the session's requests count as fetches of this partition; null for a consumer.</summary>
+    public FollowerPresence? Presence { get; }
 
     /// <summary>What the fetcher last asked for.</summary>
     public FetchTarget Request { get; set; }

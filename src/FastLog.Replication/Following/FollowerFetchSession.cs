@@ -6,14 +6,18 @@ namespace FastLog.Replication;
 /// <summary>
 /// The incremental session of one fetcher (KIP-227): tells the leader only what it does not know yet. A round is
 /// <see cref="Begin"/>, <see cref="Add"/> for each partition, <see cref="End"/>, then <see cref="OnResponse"/>.
+/// A partition that rests stays in the session without being added again, until it is woken.
 /// </summary>
 /// <param name="offersStreaming">Whether the leader is asked to stream. One that does is sent further requests before
 /// it has answered, and each partition's answers form a <see cref="PartitionStream"/>.</param>
 internal sealed class FollowerFetchSession(bool offersStreaming)
 {
     private readonly Dictionary<(Guid TopicId, int Index), Entry> _entries = [];
-    private readonly Dictionary<IFollower, Entry> _resting = [];
-    private readonly List<(Guid TopicId, int Index)> _forgotten = [];
+    private readonly LinkedList<Entry> _awake = [];
+
+    // The one that has rested longest comes first.
+    private readonly LinkedList<Entry> _resting = [];
+    private readonly List<IFollower> _woken = [];
     private FetchRequest.FetchTopic? _topic;
     private int _id;
     private int _epoch;
@@ -21,7 +25,7 @@ internal sealed class FollowerFetchSession(bool offersStreaming)
     private int _streamNumber;
 
     /// <summary>Partitions that the round asks for.</summary>
-    public int Count { get; private set; }
+    public int Count => _entries.Count;
 
     /// <summary>All partitions of the round.</summary>
     public IEnumerable<IFollower> Followers => _entries.Values.Select(entry => entry.Follower);
@@ -50,53 +54,54 @@ internal sealed class FollowerFetchSession(bool offersStreaming)
         request.ForgottenTopicsData.Clear();
         _topic = null;
         _round++;
-        Count = 0;
         if (IsOpening)
         {
-            WakeAll();
+            WakeLongestResting(int.MaxValue);
         }
     }
 
-    /// <summary>Asks for a partition as in the last round, if it was at rest then and no answer has named it since.
-    /// </summary>
-    public bool TryRepeat(IFollower follower)
+    /// <summary>Ends the rest of a partition.</summary>
+    public void Wake(IFollower follower)
     {
-        if (!_resting.TryGetValue(follower, out var entry))
+        if (_entries.TryGetValue((follower.TopicId, follower.Replica.Index), out var entry))
         {
-            return false;
+            Wake(entry);
         }
-
-        entry.Round = _round;
-        Count++;
-        return true;
     }
 
-    /// <summary>Ends the rest of all partitions.</summary>
-    public void WakeAll() => _resting.Clear();
+    /// <summary>Ends the rest of so many partitions.</summary>
+    public void WakeLongestResting(int count)
+    {
+        for (; count > 0 && _resting.First is { } first; count--)
+        {
+            Wake(first.Value);
+        }
+    }
 
-    /// <summary>Asks for a partition; those of one topic come one after the other.</summary>
+    /// <summary>Hands over the partitions whose rest has ended. The round forgets those that it does not add.</summary>
+    public void TakeWoken(List<IFollower> awake)
+    {
+        awake.AddRange(_woken);
+        _woken.Clear();
+    }
+
+    /// <summary>Asks for a partition.</summary>
     /// <param name="request">The round's request.</param>
     /// <param name="follower">The partition.</param>
     /// <param name="ask">What it asks for.</param>
     /// <param name="bytesMax">How much of that.</param>
-    /// <param name="rests">Whether only an answer is expected to change what it asks for.</param>
-    public void Add(FetchRequest request, IFollower follower, in FetchAsk ask, int bytesMax, bool rests = false)
+    public void Add(FetchRequest request, IFollower follower, in FetchAsk ask, int bytesMax)
     {
-        Count++;
         var replica = follower.Replica;
         var key = (follower.TopicId, replica.Index);
         var isKnown = _entries.TryGetValue(key, out var entry);
         if (entry is null)
         {
-            _entries.Add(key, entry = new Entry { Follower = follower });
+            _entries.Add(key, entry = new Entry(follower));
+            _awake.AddLast(entry.Place);
         }
 
         entry.Round = _round;
-        if (rests)
-        {
-            _resting[follower] = entry;
-        }
-
         if (NumbersStreams && !GoesOn(entry, follower, ask.Offset))
         {
             _streamNumber = _streamNumber == int.MaxValue ? 1 : _streamNumber + 1;
@@ -127,43 +132,38 @@ internal sealed class FollowerFetchSession(bool offersStreaming)
         partition.PartitionMaxBytes = bytesMax;
     }
 
+    /// <summary>Lets a partition rest that this round has added. A leader without a session needs all in each request.
+    /// </summary>
+    public bool TryRest(IFollower follower)
+    {
+        if (IsOpening)
+        {
+            return false;
+        }
+
+        _entries[(follower.TopicId, follower.Replica.Index)].MoveTo(_resting);
+        return true;
+    }
+
     /// <summary>Ends the request: what was not asked for any more is forgotten.</summary>
     public void End(FetchRequest request)
     {
-        if (_entries.Count == Count)
+        var countBefore = Count;
+        for (var next = _awake.First; next is { Value: var entry };)
         {
-            return;
+            next = next.Next;
+            if (entry.Round != _round)
+            {
+                Forget(request, entry);
+            }
         }
 
-        if (Count == 0 && !IsStreaming)
+        if (Count == 0 && countBefore > 0 && !IsStreaming)
         {
             // Nothing is sent, so the leader would keep what it knows, and take old offsets for new ones with the next
             // request: that one begins a new session and ends this one.
-            _entries.Clear();
             _epoch = 0;
-            return;
         }
-
-        foreach (var (key, entry) in _entries)
-        {
-            if (entry.Round != _round)
-            {
-                _forgotten.Add(key);
-            }
-        }
-
-        foreach (var key in _forgotten)
-        {
-            _entries.Remove(key);
-            if (!IsOpening)
-            {
-                var topic = request.ForgottenTopicsData.Add();
-                topic.TopicId = key.TopicId;
-                topic.Partitions.Add(key.Index);
-            }
-        }
-
-        _forgotten.Clear();
     }
 
     /// <summary>The request has left. In a stream the next one may follow before its answer.</summary>
@@ -184,7 +184,7 @@ internal sealed class FollowerFetchSession(bool offersStreaming)
             return null;
         }
 
-        _resting.Remove(entry.Follower);
+        Wake(entry);
         if (!IsStreaming)
         {
             return (entry.Follower, entry.Ask);
@@ -223,6 +223,28 @@ internal sealed class FollowerFetchSession(bool offersStreaming)
     /// <summary>The connection is another one: begins anew.</summary>
     public void Reset() => (_id, _epoch, IsStreaming) = (0, 0, false);
 
+    private void Wake(Entry entry)
+    {
+        if (entry.Place.List == _resting)
+        {
+            entry.MoveTo(_awake);
+            _woken.Add(entry.Follower);
+        }
+    }
+
+    private void Forget(FetchRequest request, Entry entry)
+    {
+        var (topicId, index) = (entry.Follower.TopicId, entry.Follower.Replica.Index);
+        _entries.Remove((topicId, index));
+        _awake.Remove(entry.Place);
+        if (!IsOpening)
+        {
+            var topic = request.ForgottenTopicsData.Add();
+            topic.TopicId = topicId;
+            topic.Partitions.Add(index);
+        }
+    }
+
     private void AdvanceEpoch() => _epoch = _epoch == int.MaxValue ? 1 : _epoch + 1;
 
     private bool GoesOn(Entry entry, IFollower follower, long logEndOffset) =>
@@ -230,7 +252,11 @@ internal sealed class FollowerFetchSession(bool offersStreaming)
 
     private sealed class Entry
     {
-        public required IFollower Follower { get; set; }
+        public Entry(IFollower follower) => (Follower, Place) = (follower, new(this));
+
+        public IFollower Follower { get; set; }
+
+        public LinkedListNode<Entry> Place { get; }
 
         public FetchAsk Ask { get; set; }
 
@@ -239,5 +265,11 @@ internal sealed class FollowerFetchSession(bool offersStreaming)
         public int BytesMax { get; set; }
 
         public int Round { get; set; }
+
+        public void MoveTo(LinkedList<Entry> list)
+        {
+            Place.List!.Remove(Place);
+            list.AddLast(Place);
+        }
     }
 }

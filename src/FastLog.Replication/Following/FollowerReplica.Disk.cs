@@ -46,6 +46,7 @@ internal sealed partial class FollowerReplica
             }
 
             Conclude(asked, data, step);
+            NoteChange();
             return step;
         }
     }
@@ -229,6 +230,7 @@ internal sealed partial class FollowerReplica
             cut();
         });
 
+        NoteChange();
         var before = Partition;
         if (Log.LogEndOffset < highWatermark && !_isStopped)
         {

@@ -99,14 +99,14 @@ internal sealed partial class FollowerReplica : IFollowerRole, IFollower, ILogLi
     internal bool HoldsUpProducers => !_state.IsCaughtUp && IsInSyncNow;
 
     /// <summary>Whether it is in sync and gets records, so that producers wait for it in whichever lane.</summary>
-    internal bool IsBusyInSync => LaneAt(_context.NowMs) == FetchLane.Tail && IsInSyncNow;
+    internal bool IsBusyInSync => _state.LaneAt(_context.NowMs) == FetchLane.Tail && IsInSyncNow;
 
     private PartitionLog Log => Replica.Log;
 
     private bool IsInSyncNow => Array.IndexOf(Replica.Image.Isr, _context.NodeId) >= 0;
 
     /// <summary>With which others it is to be fetched now.</summary>
-    public FetchLane LaneAt(long nowMs) => _state.LaneAt(nowMs);
+    public FetchLane LaneAt(long nowMs) => _state.IsCaughtUp ? FetchLane.Tail : FetchLane.CatchUp;
 
     public void MoveTo(ReplicaFetcher? fetcher)
     {
@@ -114,7 +114,7 @@ internal sealed partial class FollowerReplica : IFollowerRole, IFollower, ILogLi
         {
             if (!_isStopped)
             {
-                Volatile.Write(ref _fetcher, fetcher);
+                Interlocked.Exchange(ref _fetcher, fetcher)?.NoteChange(this);
             }
         }
     }
@@ -235,6 +235,7 @@ internal sealed partial class FollowerReplica : IFollowerRole, IFollower, ILogLi
         using (_gate.Enter())
         {
             _state.BackOff(_context.NowMs);
+            NoteChange();
         }
     }
 
@@ -253,6 +254,7 @@ internal sealed partial class FollowerReplica : IFollowerRole, IFollower, ILogLi
             }
 
             _isInSync = isInSync;
+            NoteChange();
         }
     }
 
@@ -273,7 +275,7 @@ internal sealed partial class FollowerReplica : IFollowerRole, IFollower, ILogLi
         using (_gate.Enter())
         {
             _isStopped = true;
-            Volatile.Write(ref _fetcher, null);
+            Interlocked.Exchange(ref _fetcher, null)?.NoteChange(this);
         }
 
         Partition.Fail(reason);
@@ -288,16 +290,23 @@ internal sealed partial class FollowerReplica : IFollowerRole, IFollower, ILogLi
     {
         AdvanceHighWatermark();
         Partition.AdvanceDurableWaiters(Log.DurableEndOffset);
+        NoteChange();
         Fetcher?.OnNews();
     }
 
-    public void OnFailed(PartitionLog log, Exception failure) => ((ILogListener)Partition).OnFailed(log, failure);
+    public void OnFailed(PartitionLog log, Exception failure)
+    {
+        NoteChange();
+        ((ILogListener)Partition).OnFailed(log, failure);
+    }
 
     public override string ToString() => Replica.ToString();
 
     // Where the logs part, the leader's offsets are those of other records.
     private static bool Agrees(FetchResponse.PartitionData data, in FollowerStep step) =>
         data is { ErrorCode: ErrorCode.None, DivergingEpoch.EndOffset: < 0 } && step.Kind != FollowerStepKind.AskAgain;
+
+    private void NoteChange() => Fetcher?.NoteChange(this);
 
     private void AdvanceHighWatermark() =>
         Partition.AdvanceHighWatermark(Math.Min(Volatile.Read(ref _leaderHighWatermark), Log.DurableEndOffset));

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using FastLog.Configs;
 using FastLog.Platform;
 using FastLog.Platform.Sharing;
@@ -26,9 +27,10 @@ public sealed partial class ReplicaFetcher : IAsyncDisposable
     // have so many pieces' worth of bytes. Two answers share the class's room, and so no round goes without one.
     private const int PiecesPerAnswer = 2;
 
-    // A round passes over partitions that are synced and got no news. What changes them without an answer, such as
-    // their own retention, is found by a look at all of them. An idle fetch waits longer than this anyway.
+    // A round passes over partitions that are synced and got no news. What changes them unannounced, such as their own
+    // retention or compaction, is found by a sweep. That looks at a few in turn, so its cost is the same among many.
     private const int SweepMs = 100;
+    private const int SweptMax = 64;
 
     private readonly Lock _lock = new();
     private readonly ReplicaFetchers _owner;
@@ -39,6 +41,7 @@ public sealed partial class ReplicaFetcher : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly CancellationTokenSource _stopping = new();
     private readonly HashSet<IFollower> _arrivals = [];
+    private readonly ConcurrentQueue<IFollower> _changed = [];
     private readonly FollowerFetchSession _session;
     private readonly FetchWindow _window;
     private readonly FetcherSignal _signal;
@@ -46,6 +49,8 @@ public sealed partial class ReplicaFetcher : IAsyncDisposable
     private readonly AnswerWriter _writer;
     private readonly FetchRequest _request = new();
     private readonly long _startTimestamp;
+
+    // Those that do not rest in the session.
     private List<IFollower> _followers = [];
     private ILeaderConnection? _connection;
     private Task _loop = Task.CompletedTask;
@@ -69,6 +74,9 @@ public sealed partial class ReplicaFetcher : IAsyncDisposable
     /// <summary>Bytes of records that came from the leader.</summary>
     public long FetchedBytes => _writer.FetchedBytes;
 
+    /// <summary>How often a round has looked at a partition.</summary>
+    internal long LooksCount { get; private set; }
+
     // Those of the same share, by their lane.
     private ReplicaFetcher[] Lanes { get; set; } = [];
 
@@ -82,6 +90,7 @@ public sealed partial class ReplicaFetcher : IAsyncDisposable
     public static IReadOnlyList<ReplicaFetcher> Start(ReplicaFetchers owner, int leaderId, DiskExecutor disk)
     {
         ReplicaFetcher[] lanes = [.. Enum.GetValues<FetchLane>()
+            .Where(lane => lane != FetchLane.Idle || owner.IsForMirror)
             .Select(lane => new ReplicaFetcher(owner, leaderId, disk, lane))];
         foreach (var fetcher in lanes)
         {
@@ -109,6 +118,16 @@ public sealed partial class ReplicaFetcher : IAsyncDisposable
 
     /// <summary>A partition may have something to tell the leader, such as a sync. For any thread.</summary>
     public void OnNews() => _signal.OnNews();
+
+    /// <summary>Has the next request look at a partition, even if it rests. For any thread, also under a lock.
+    /// </summary>
+    public void NoteChange(IFollower follower)
+    {
+        if (_lane == FetchLane.Tail)
+        {
+            _changed.Enqueue(follower);
+        }
+    }
 
     /// <summary>Gives a partition whose log has moved to a fetcher of its new disk. For any thread.</summary>
     public bool TryPassOn(IFollower follower)
@@ -227,76 +246,103 @@ public sealed partial class ReplicaFetcher : IAsyncDisposable
             foreach (var follower in _arrivals)
             {
                 follower.MoveTo(this);
+                _session.Wake(follower);
             }
+
+            _session.TakeWoken(_followers);
 
             // Partitions of a topic together: the request then names it once.
             _followers = [.. _followers.Union(_arrivals).OrderBy(follower => follower.TopicId)];
             _arrivals.Clear();
-            _session.WakeAll();
         }
     }
 
     private void Plan()
     {
         TakeArrivals();
-        var (nowMs, retryAtMs) = (_context.NowMs, long.MaxValue);
-        var options = _context.Options;
+        var nowMs = _context.NowMs;
+        _session.Begin(_request);
+        WakeChanged(nowMs);
         _followers.RemoveAll(follower => follower.Fetcher != this);
         _window.IsThrottled = _followers.Exists(static follower => follower.IsThrottled);
-        _session.Begin(_request);
         _writer.ReleaseFinished();
+        _retryAtMs = long.MaxValue;
+        LooksCount += _followers.Count;
+        var awakeCount = 0;
+        for (var i = 0; i < _followers.Count; i++)
+        {
+            if (!(Ask(_followers[i], nowMs) && _session.TryRest(_followers[i])))
+            {
+                _followers[awakeCount++] = _followers[i];
+            }
+        }
+
+        _followers.RemoveRange(awakeCount, _followers.Count - awakeCount);
+        _session.End(_request);
+    }
+
+    private void WakeChanged(long nowMs)
+    {
+        while (_changed.TryDequeue(out var follower))
+        {
+            _session.Wake(follower);
+        }
+
         if (nowMs >= _sweepAtMs)
         {
             _sweepAtMs = nowMs + SweepMs;
-            _session.WakeAll();
+            _session.WakeLongestResting(SweptMax);
         }
 
-        foreach (var follower in _followers)
+        _session.TakeWoken(_followers);
+    }
+
+    /// <summary>Adds a partition to the request, unless it pauses or goes elsewhere.</summary>
+    /// <returns>Whether it may rest, because only an answer is expected to change what it asks for.</returns>
+    private bool Ask(IFollower follower, long nowMs)
+    {
+        if (TryPassOn(follower))
         {
-            if (_session.TryRepeat(follower) || TryPassOn(follower))
-            {
-                continue;
-            }
-
-            if (_writer.Holds(follower))
-            {
-                retryAtMs = Math.Min(retryAtMs, nowMs + _writer.LookMs(nowMs));
-                continue;
-            }
-
-            var lane = follower.LaneAt(nowMs);
-            if (lane != _lane)
-            {
-                Lanes[(int)lane].Add(follower);
-                if (lane == FetchLane.CatchUp)
-                {
-                    continue;
-                }
-            }
-
-            // Not for one that changes over: this request could reach the leader last, and take back a sync's news.
-            // Nor for one that begins to catch up, because its log may have to be cut.
-            var isAhead = _session.IsStreaming && lane == _lane
-                && (lane != FetchLane.CatchUp || _session.GoesOn(follower));
-            var ownRetryAtMs = long.MaxValue;
-            if (follower.IsThrottled
-                && _context.FollowerQuota.IsExceeded(options.FollowerThrottledBytesPerSecond, nowMs))
-            {
-                ownRetryAtMs = nowMs + ThrottledPauseMs;
-            }
-            else if (follower.Next(nowMs, ref ownRetryAtMs, isAhead) is { } ask)
-            {
-                var bytesMax = follower.IsThrottled ? ReplicationConfig.ThrottledFetchBytesMax : int.MaxValue;
-                var rests = follower is FollowerReplica && _lane == FetchLane.Tail && lane == _lane
-                    && ask.DurableOffset < 0 && ownRetryAtMs == long.MaxValue && !follower.IsThrottled;
-                _session.Add(_request, follower, ask, Math.Min(bytesMax, options.FetchPartitionBytesMax), rests);
-            }
-
-            retryAtMs = Math.Min(retryAtMs, ownRetryAtMs);
+            return false;
         }
 
-        _session.End(_request);
-        _retryAtMs = retryAtMs;
+        if (_writer.Holds(follower))
+        {
+            _retryAtMs = Math.Min(_retryAtMs, nowMs + _writer.LookMs(nowMs));
+            return false;
+        }
+
+        var (lane, options) = (follower.LaneAt(nowMs), _context.Options);
+        if (lane != _lane)
+        {
+            Lanes[(int)lane].Add(follower);
+            if (lane == FetchLane.CatchUp)
+            {
+                return false;
+            }
+        }
+
+        if (follower.IsThrottled && _context.FollowerQuota.IsExceeded(options.FollowerThrottledBytesPerSecond, nowMs))
+        {
+            _retryAtMs = Math.Min(_retryAtMs, nowMs + ThrottledPauseMs);
+            return false;
+        }
+
+        // Not for one that changes over: this request could reach the leader last, and take back a sync's news.
+        // Nor for one that begins to catch up, because its log may have to be cut.
+        var isAhead = _session.IsStreaming && lane == _lane && (lane != FetchLane.CatchUp || _session.GoesOn(follower));
+        var retryAtMs = long.MaxValue;
+        var next = follower.Next(nowMs, ref retryAtMs, isAhead);
+        _retryAtMs = Math.Min(_retryAtMs, retryAtMs);
+        if (next is not { } ask)
+        {
+            return false;
+        }
+
+        var bytesMax = follower.IsThrottled ? ReplicationConfig.ThrottledFetchBytesMax : int.MaxValue;
+        _session.Add(_request, follower, ask, Math.Min(bytesMax, options.FetchPartitionBytesMax));
+        return follower is FollowerReplica && _lane == FetchLane.Tail && lane == _lane
+            && ask.DurableOffset < 0 && retryAtMs == long.MaxValue && !follower.IsThrottled;
     }
 
     private async ValueTask SendAsync(bool isFetch)

@@ -113,6 +113,12 @@ public sealed partial class ReplicaRegistry
                 Reconfigure(delta.After, topic);
             }
         }
+
+        if (delta.TouchedTopicIds.Count > 0 || delta.BrokerConfigsChanged
+            || !delta.Before.Brokers.SequenceEqual(delta.After.Brokers, ReferenceEqualityComparer.Instance))
+        {
+            CountChange();
+        }
     }
 
     private void Remove(TopicImage topic)

@@ -33,6 +33,7 @@ public sealed partial class ReplicaRegistry
     private Replicator? _replication;
     private MetadataImage? _image;
     private volatile MetadataDelta? _underWay;
+    private long _changesCount;
     private bool _isOpen;
     private bool _isStopped;
 
@@ -61,6 +62,13 @@ public sealed partial class ReplicaRegistry
 
     /// <summary>Every replica here, led here or elsewhere, in no particular order.</summary>
     public IEnumerable<Replica> Replicas => _list.All;
+
+    /// <summary>Grows with whatever may change the answer to a fetch although no log has grown: leader epochs, configs,
+    /// and the faults of brokers.</summary>
+    public long ChangesCount => Volatile.Read(ref _changesCount);
+
+    /// <summary>The time by which leaders judge their followers, in milliseconds.</summary>
+    public long NowMs => _replication?.Context.NowMs ?? 0;
 
     /// <summary>What followers report to their leaders of this broker's memory. The broker sets it.</summary>
     public Func<long> FindFreeStateBytes { get; set; } = static () => -1;
@@ -119,6 +127,9 @@ public sealed partial class ReplicaRegistry
     /// <summary>This broker's copy, whoever leads; null when there is none, or its log could not be opened.</summary>
     public Replica? FindReplica(TopicPartition partition) =>
         _byName.TryGetValue(partition.Topic, out var found) ? found.Find(partition.Partition) : null;
+
+    /// <summary>See <see cref="ChangesCount"/>. To be called after the change.</summary>
+    internal void CountChange() => Interlocked.Increment(ref _changesCount);
 
     /// <summary>False once a replica is deleted, reassigned or given up.</summary>
     internal bool IsHosted(Replica replica) => FindReplica(replica.Log.Partition) == replica;

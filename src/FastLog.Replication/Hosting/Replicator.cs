@@ -151,6 +151,7 @@ public sealed class Replicator : IAsyncDisposable
     /// <param name="cutOffFrom">The brokers that it does not hear, while it hears no node at all.</param>
     public void StepBack(Ailments ailments, bool isOutOfDate, Rivals rivals, IReadOnlyList<int> cutOffFrom)
     {
+        var hasOtherAilments = ailments != Context.Ailments;
         (Context.Ailments, Context.Rivals) = (ailments, rivals);
         var isUnwell = rivals != Rivals.None
             || cutOffFrom.Count > 0
@@ -177,6 +178,11 @@ public sealed class Replicator : IAsyncDisposable
             }
 
             replica.Following?.FreeFetches(ailment is { Kind: AilmentKind.SlowDisk, DirectoryId: not null });
+        }
+
+        if (hasOtherAilments || isUnwell || _wasUnwell)
+        {
+            _replicas.CountChange();
         }
 
         _wasUnwell = isUnwell;

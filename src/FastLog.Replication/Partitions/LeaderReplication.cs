@@ -172,6 +172,8 @@ internal sealed class LeaderReplication : ILogListener, IIsrProposer
             waiters.Fail(failure);
         }
 
+        // Followers that have all records would otherwise hear of the new start only with a sweep of their sessions.
+        _endWaiters.Dismiss(static _ => true, ErrorCode.OffsetOutOfRange);
         waiters.Advance(LowWatermark);
         return waiters.TryAdd(waiter, offset);
     }
@@ -348,6 +350,7 @@ internal sealed class LeaderReplication : ILogListener, IIsrProposer
         var nowMs = _context.NowMs;
         (_state.InsyncReplicasMin, _state.Ailments) = (_partition.Settings.InsyncReplicasMin, _context.Ailments);
         _state.NoteRivals(_context.Rivals);
+        _state.NoteSessions(_partition.Log.LogEndOffset);
         if (_isLookPlanned && nowMs - _refreshedMs >= PauseMsMin)
         {
             _state.Lease.NotePause(nowMs);

@@ -7,10 +7,10 @@ public enum FetchLane
     /// <summary>Those that are new, behind, or were refused: never to be waited for by the others.</summary>
     CatchUp,
 
-    /// <summary>Those that keep up and get records: few enough, as a rule, for short rounds.</summary>
+    /// <summary>Those that keep up.</summary>
     Tail,
 
-    /// <summary>Those that have all and got nothing for a while. A follower looks at each partition of its
-    /// round, and so does a Kafka leader: thousands of these would slow down every round of the others.</summary>
+    /// <summary>Those of a mirror that have all and got nothing for a while. A mirror looks at each partition of its
+    /// round, and so does a Kafka source: thousands of these would slow down every round of the others.</summary>
     Idle,
 }

@@ -16,6 +16,9 @@ public readonly record struct FollowerFetch(
 
     /// <summary>How long the fetch may wait for records.</summary>
     public int WaitMsMax { get; init; }
+
+    /// <summary>Tells of later requests that repeat this fetch without naming it; null outside a session.</summary>
+    public FollowerPresence? Presence { get; init; }
 }
 
 /// <summary>What the metadata says of a broker that follows.</summary>

@@ -8,7 +8,12 @@ internal sealed class FollowerProgress
     private const long Never = long.MinValue / 2;
 
     private long _lastFetchMs = Never;
+    private long _dueMs = Never;
     private long _leaderEndAtLastFetch = long.MaxValue;
+    private bool _hasAll;
+
+    // While a partition changes its lane, two sessions fetch it, and either may be the one that goes on.
+    private (FollowerPresence? One, FollowerPresence? Other) _sessions;
 
     // The follower has fetched all that the leader had at this time, and has yet to say that it is synced.
     private (long LeaderEnd, long AtMs)? _awaitedSync;
@@ -26,17 +31,34 @@ internal sealed class FollowerProgress
     public long CaughtUpMs { get; private set; } = Never;
 
     /// <summary>When it last fetched.</summary>
-    public long LastFetchMs => _lastFetchMs;
+    public long LastFetchMs => Math.Max(_lastFetchMs, NewestOfSessions.AtMs);
 
     /// <summary>When that fetch is answered at the latest.</summary>
-    public long NextFetchDueMs { get; private set; } = Never;
+    public long NextFetchDueMs => NewestOfSessions is var newest && newest.AtMs > _lastFetchMs ? newest.DueMs : _dueMs;
 
     /// <summary>How far it has compacted; for a broker that does not say, how far it has the log. 0 before its first
     /// fetch.</summary>
     public long CleanedOffset { get; private set; }
 
+    private FollowerRequest NewestOfSessions
+    {
+        get
+        {
+            var (one, other) = (NewestOf(_sessions.One), NewestOf(_sessions.Other));
+            return one.AtMs >= other.AtMs ? one : other;
+        }
+    }
+
     /// <summary>It left the in-sync replicas: that it kept up before counts no more.</summary>
-    public void FallBehind() => (CaughtUpMs, _leaderEndAtLastFetch, _awaitedSync) = (Never, long.MaxValue, null);
+    public void FallBehind() =>
+        (CaughtUpMs, _leaderEndAtLastFetch, _awaitedSync, _hasAll) = (Never, long.MaxValue, null, false);
+
+    /// <summary>A follower that had all has kept up with each request of its session, until the log grew.</summary>
+    public void NoteSessions(long leaderEndOffset)
+    {
+        CaughtUpMs = _hasAll ? Math.Max(CaughtUpMs, LastFetchMs) : CaughtUpMs;
+        _hasAll &= DurableEnd >= leaderEndOffset;
+    }
 
     /// <summary>A leader begins, or the follower joined: it has its time to show that it keeps up.</summary>
     public void GiveTime(long nowMs) => CaughtUpMs = Math.Max(CaughtUpMs, nowMs);
@@ -59,13 +81,19 @@ internal sealed class FollowerProgress
         BrokerEpoch = fetch.BrokerEpoch;
         CleanedOffset = fetch.CleanedOffset < 0 ? fetch.DurableEnd : fetch.CleanedOffset;
         _leaderEndAtLastFetch = leaderEndOffset;
-        _lastFetchMs = nowMs;
-        NextFetchDueMs = nowMs + fetch.WaitMsMax;
+        (_lastFetchMs, _dueMs, _hasAll) = (nowMs, nowMs + fetch.WaitMsMax, fetch.DurableEnd >= leaderEndOffset);
+        if (fetch.Presence is { } presence && presence != _sessions.One && presence != _sessions.Other)
+        {
+            var isOneNewer = NewestOf(_sessions.One).AtMs >= NewestOf(_sessions.Other).AtMs;
+            _sessions = (presence, isOneNewer ? _sessions.One : _sessions.Other);
+        }
     }
 
     /// <summary>Whether the follower has all, or had it no longer ago than replica.lag.time.max.ms.</summary>
     public bool IsCaughtUp(long leaderEndOffset, long nowMs, long lagMsMax) =>
         DurableEnd == leaderEndOffset || nowMs - CaughtUpMs <= lagMsMax;
+
+    private static FollowerRequest NewestOf(FollowerPresence? presence) => presence?.Newest ?? FollowerRequest.None;
 
     private void Credit(in FollowerFetch fetch, long leaderEnd, long atMs)
     {

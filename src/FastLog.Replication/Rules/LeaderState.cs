@@ -15,12 +15,6 @@ internal sealed class LeaderState
     // A follower that joins is waited for only while it shows that it keeps up: it may have gone again.
     private const int JoiningLagMsMax = 1_000;
 
-    // With a fetch's default wait, this is still less than it takes to replace a silent leader.
-    private const int LateFetchMsMax = 300;
-
-    // A follower that catches up asks for no wait, and a new leader has had no fetch. Neither is late any sooner.
-    private const int FetchWaitMsMin = 500;
-
     private readonly int _nodeId;
     private readonly long _lagMsMax;
     private readonly Func<int, BrokerStanding> _standingOf;
@@ -118,6 +112,15 @@ internal sealed class LeaderState
         foreach (var id in _image.Replicas)
         {
             Lease.HasRival |= rivals != Rivals.None && id != _nodeId && rivals.Includes(id) && _isr.IsInMaximal(id);
+        }
+    }
+
+    /// <summary>Notes the requests with which followers have fetched this partition without naming it.</summary>
+    public void NoteSessions(long logEndOffset)
+    {
+        foreach (var (_, follower) in _followers)
+        {
+            follower.NoteSessions(logEndOffset);
         }
     }
 
@@ -326,7 +329,8 @@ internal sealed class LeaderState
     }
 
     private bool Follows(int id, long nowMs) => id == _nodeId
-        || (_followers.TryGetValue(id, out var follower) && nowMs - follower.NextFetchDueMs <= LateFetchMsMax);
+        || (_followers.TryGetValue(id, out var follower)
+            && nowMs - follower.NextFetchDueMs <= FollowerRequest.LateMsMax);
 
     private bool IsEnough(int inSyncCount) => inSyncCount >= (_image.PartitionEpoch < _isr.PartitionEpoch
         // The controller's answer does not tell whether it has named eligible leader replicas.
@@ -358,11 +362,9 @@ internal sealed class LeaderState
         return isInDoubt && HasQuickFailover();
     }
 
-    private bool IsLate(int id, FollowerProgress follower, long nowMs)
-    {
-        var dueMs = Math.Max(follower.NextFetchDueMs, Math.Max(follower.LastFetchMs, _startedMs) + FetchWaitMsMin);
-        return nowMs - dueMs > LateFetchMsMax && MayTakeOver(id);
-    }
+    private bool IsLate(int id, FollowerProgress follower, long nowMs) =>
+        FollowerRequest.IsNextLate(Math.Max(follower.LastFetchMs, _startedMs), follower.NextFetchDueMs, nowMs)
+        && MayTakeOver(id);
 
     // Beside a registered broker without pulses there is no quick failover.
     private bool HasQuickFailover() =>

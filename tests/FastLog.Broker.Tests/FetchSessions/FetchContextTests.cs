@@ -211,7 +211,6 @@ public sealed class FetchContextTests
     public void Sweeps_of_5000_partitions_allocate_nothing()
     {
         var session = Open([.. Enumerable.Range(0, 5_000).Select(index => ("t", index))]).Session!;
-        var limits = new FetchLimits(1, 1 << 20, MaxWaitMs: 0, ReadCommitted: false, MayHaveZstd: true);
         var reads = new FetchReads();
 
         var bytes = Allocations.OfSteadyState(Sweep, warmUps: 3, rounds: 3);
@@ -220,7 +219,7 @@ public sealed class FetchContextTests
 
         void Sweep()
         {
-            session.Begin(reads, limits, nowMs: 0);
+            session.Begin(reads);
             Assert.True(reads.All.Length == 5_000);
             reads.Clear();
         }

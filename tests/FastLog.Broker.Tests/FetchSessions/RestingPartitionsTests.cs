@@ -38,7 +38,7 @@ public sealed class RestingPartitionsTests(BrokerFixture fixture) : HandlerTests
     [Theory]
     [InlineData(-1, FetchSession.ConsumerSweepMs)]
     [InlineData(7, FetchSession.FollowerSweepMs)]
-    public void A_sweep_looks_at_all_and_leaves_one_wait_at_each_log(int followerId, int sweepMs)
+    public void A_sweep_looks_at_resting_partitions_and_leaves_one_wait_at_each_log(int followerId, int sweepMs)
     {
         Open(followerId);
 
@@ -49,13 +49,44 @@ public sealed class RestingPartitionsTests(BrokerFixture fixture) : HandlerTests
     }
 
     [Fact]
-    public void All_partitions_hear_of_a_follower_that_begins_to_wait_longer()
+    public void All_partitions_hear_of_a_follower_that_comes_late()
     {
         Open(followerId: 7);
-        _limits = _limits with { MaxWaitMs = 500 };
+        Assert.Empty(Fetch());
+
+        Session.Requests.Newest = new(Broker.Server.Replicas.NowMs - 1_000, Broker.Server.Replicas.NowMs - 500);
 
         Assert.Equal([0, 1, 2], Fetch());
-        Assert.Empty(Fetch());
+    }
+
+    [Fact]
+    public void A_sweep_takes_a_few_partitions_in_turn_unless_the_cluster_has_changed()
+    {
+        const int count = FetchSession.SweptMax + 10;
+        const int sweepMs = FetchSession.ConsumerSweepMs;
+        Open(partitionsCount: count);
+
+        var (first, second) = (Fetch(sweepMs), Fetch(2 * sweepMs));
+        NewTopic();
+
+        Assert.Equal((FetchSession.SweptMax, FetchSession.SweptMax), (first.Length, second.Length));
+        Assert.Equal(count, first.Union(second).Count());
+        Assert.Equal(count, Fetch(3 * sweepMs).Length);
+    }
+
+    [Theory]
+    [InlineData(100, -1)]
+    [InlineData(100, 7)]
+    [InlineData(10_000, 7)]
+    [Trait("Speed", "Slow")]
+    public void A_write_touches_one_partition_however_many_there_are(int partitionsCount, int followerId)
+    {
+        Open(followerId, partitionsCount);
+
+        Produce(50);
+
+        Assert.Equal([50], Fetch());
+        Assert.Equal(1 + FetchSession.SweptMax, Fetch(FetchSession.ConsumerSweepMs).Length);
     }
 
     [Fact]
@@ -108,14 +139,15 @@ public sealed class RestingPartitionsTests(BrokerFixture fixture) : HandlerTests
         Assert.Equal(0, Assert.Single(await seen.Task));
     }
 
-    private void Open(int followerId = -1)
+    private void Open(int followerId = -1, int partitionsCount = 3)
     {
-        _topic = NewTopic(partitions: 3);
+        _topic = NewTopic(partitionsCount);
         _limits = _limits with { FollowerId = followerId };
-        var request = RecordRequests.Fetch().From(_topic, 0, 0).From(_topic, 0, 1).From(_topic, 0, 2);
+        var all = Enumerable.Range(0, partitionsCount).ToArray();
+        var request = all.Aggregate(RecordRequests.Fetch(), (fetch, index) => fetch.From(_topic, 0, index));
         request.SessionEpoch = 0;
         _context = FetchContext.For(request, Version, _sessions, _limits.IsFollower);
-        Assert.Equal([0, 1, 2], Fetch());
+        Assert.Equal(all, Fetch());
     }
 
     private void Produce(int partition) => Client.Produce(_topic, TestBatch.Of("news"), partition: partition);
@@ -126,7 +158,9 @@ public sealed class RestingPartitionsTests(BrokerFixture fixture) : HandlerTests
     private int[] Fetch(long nowMs = 0, Action? beforeAnswer = null)
     {
         var reads = new FetchReads();
-        Session.Begin(reads, _limits, nowMs);
+        Session.Sweep(Broker.Server.Replicas, _limits, nowMs);
+        Session.Begin(reads);
+        Session.Requests.Newest = new(Broker.Server.Replicas.NowMs, DueMs: long.MaxValue / 2);
         reads.ReadAll(Broker, _limits);
         reads.ReleaseLeases();
         beforeAnswer?.Invoke();

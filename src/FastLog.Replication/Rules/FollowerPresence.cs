@@ -1,0 +1,58 @@
+namespace FastLog.Replication;
+
+/// <summary>When a follower's request arrived, and when it is answered at the latest. Times are those of the
+/// leader's state.</summary>
+public sealed record FollowerRequest(long AtMs, long DueMs)
+{
+    /// <summary>With a fetch's default wait, this is still less than it takes to replace a silent leader.</summary>
+    internal const int LateMsMax = 300;
+
+    // A follower that catches up asks for no wait, and a new leader has had no fetch. Neither is late any sooner.
+    private const int WaitMsMin = 500;
+
+    public static FollowerRequest None { get; } = new(long.MinValue / 2, long.MinValue / 2);
+
+    /// <summary>Whether the follower's next request should have come by now.</summary>
+    public bool IsNextLate(long nowMs) => IsNextLate(AtMs, DueMs, nowMs);
+
+    internal static bool IsNextLate(long atMs, long dueMs, long nowMs) =>
+        nowMs - Math.Max(dueMs, atMs + WaitMsMin) > LateMsMax;
+}
+
+/// <summary>The newest request of a follower's fetch session. It counts as a fetch of all the session's partitions,
+/// so nobody has to tell each of them that the follower is alive.</summary>
+public sealed class SessionRequests
+{
+    private volatile FollowerRequest _newest = FollowerRequest.None;
+
+    /// <summary>To be set only after the partitions that the request changes were told. If it is late, that is all of
+    /// them.</summary>
+    public FollowerRequest Newest
+    {
+        get => _newest;
+        set => _newest = value;
+    }
+}
+
+/// <summary>One partition's part in the requests of a session. Any thread may read it.</summary>
+public sealed class FollowerPresence(SessionRequests requests)
+{
+    private volatile FollowerRequest? _last = FollowerRequest.None;
+
+    /// <summary>The newest request that has counted for the partition.</summary>
+    public FollowerRequest Newest
+    {
+        get
+        {
+            // In this order, a request that comes after the end is never seen.
+            var ofSession = requests.Newest;
+            return _last ?? ofSession;
+        }
+    }
+
+    /// <summary>The leader has taken the partition's fetch, and the session's further requests repeat it.</summary>
+    public void Begin() => _last = null;
+
+    /// <summary>The follower no longer fetches the partition in this session, or the leader refuses that.</summary>
+    public void End() => _last ??= requests.Newest;
+}
