@@ -92,9 +92,12 @@ public sealed partial class FetchSession
     {
         var (known, offset) = (read.InSession!, read.Target.FetchOffset);
         var isIdle = read.Error == ErrorCode.None && offset == read.UpperBound && offset == read.HighWatermark
-            && read.Target.DurableOffset < 0;
+            && read.Target.DurableOffset < 0 && !known.IsUntold;
+
+        // The start of the log is compared last, because a change after the watch has begun wakes the partition.
         if (isIdle && reads == _reads && !_isClosed && known.Node.List == _ready && known.Target == read.Target
-            && known.TryWatch(read.Partition!, Privileged ? ReadIsolation.Follower : ReadIsolation.ReadUncommitted))
+            && known.TryWatch(read.Partition!, Privileged ? ReadIsolation.Follower : ReadIsolation.ReadUncommitted)
+            && read.Partition!.LogStartOffset == read.LogStartOffset)
         {
             known.MoveTo(_resting);
         }

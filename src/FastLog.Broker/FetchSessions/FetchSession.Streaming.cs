@@ -23,7 +23,7 @@ public sealed partial class FetchSession
             var told = new PartitionRead { Target = known.Request, InSession = known };
             FetchReads.TellLeader(ref told, replicas, limits, sentOffset: known.Target.FetchOffset);
             _isChanged |= told.Refusal != known.Refusal;
-            known.Refusal = told.Refusal;
+            (known.Refusal, known.IsUntold) = (told.Refusal, false);
         }
 
         Requests.Newest = request;

@@ -71,7 +71,7 @@ public sealed partial class FetchSession(int id, bool usesTopicIds, bool privile
         }
 
         _isChanged |= Streams && (isNewStream || known.Node.List != _ready);
-        known.Request = target;
+        (known.Request, known.IsUntold) = (target, Streams);
         if (known.Node.List != _ready)
         {
             known.MoveTo(_ready);

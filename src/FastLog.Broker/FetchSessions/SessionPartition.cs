@@ -28,6 +28,9 @@ public sealed class SessionPartition : IOffsetWaiter
     public FetchTarget Target =>
         _sent is { } sent ? Request with { FetchOffset = sent.EndOffset, LastFetchedEpoch = sent.Epoch } : Request;
 
+    /// <summary>Whether its leader has yet to hear of the last request of a follower that streams.</summary>
+    public bool IsUntold { get; set; }
+
     /// <summary>Why the leader has refused the last request of a follower that streams.</summary>
     public ErrorCode Refusal { get; set; }
 

@@ -75,11 +75,18 @@ public sealed partial class Replica
     /// <summary>The metadata says something new of the store.</summary>
     internal void Update(RemoteLog? remote)
     {
+        var startBefore = LogStartOffset;
         lock (_remoteLock)
         {
             Log.TieredEndOffset = remote?.Folder == _remote?.Folder ? Log.TieredEndOffset : 0;
             _probe = remote?.Folder == _remote?.Folder ? _probe : null;
             _remote = remote;
+        }
+
+        // A deletion of records is answered only when each follower has named the new start in a fetch.
+        if (LogStartOffset != startBefore)
+        {
+            Following?.OnImage();
         }
     }
 

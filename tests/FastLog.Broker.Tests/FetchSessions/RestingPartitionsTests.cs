@@ -90,6 +90,17 @@ public sealed class RestingPartitionsTests(BrokerFixture fixture) : HandlerTests
     }
 
     [Fact]
+    public void A_partition_does_not_rest_before_its_leader_has_heard_what_a_streaming_follower_has_synced()
+    {
+        Open(followerId: 7);
+        Session.Streams = true;
+        Ask(1, offset: 0);
+
+        Assert.Equal([1], Fetch());
+        Assert.Equal([1], Fetch());
+    }
+
+    [Fact]
     public void A_partition_with_an_error_does_not_rest()
     {
         Open();
