@@ -33,6 +33,9 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
 
     private static readonly AppendOutcome TimedOut = Hanging with { Error = ErrorCode.RequestTimedOut };
 
+    private static readonly AppendOutcome NotUnpacked = new(
+        ErrorCode.RequestTimedOut, new AppendResult { Message = "The broker is busy decompressing large batches." });
+
     // Producers come again for this error, and know that the batch is not stored.
     private static readonly AppendOutcome NoRoom = new(
         ErrorCode.NotEnoughReplicas, new AppendResult { Message = ClientRoom.ProducerMessage });
@@ -179,6 +182,10 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
             if (isLate && queue.IsHeldUp)
             {
                 queue.Dismiss(batch, TimedOut);
+            }
+            else if (isLate && queue.IsPutOff(batch))
+            {
+                queue.Dismiss(batch, NotUnpacked);
             }
         }
 

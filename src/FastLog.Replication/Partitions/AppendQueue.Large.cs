@@ -16,9 +16,24 @@ public sealed partial class AppendQueue
     private readonly Dictionary<object, int> _putOffCounts = [];
     private bool _isPreparing;
 
-    // A batch without a connection, such as a transaction's marker, passes nobody.
+    /// <summary>Whether a batch still waits for its log directory's turn to unpack.</summary>
+    public bool IsPutOff(LeaderAppend append)
+    {
+        lock (_lock)
+        {
+            return append.Node.List == _putOff;
+        }
+    }
+
+    private static long ProducerIdOf(LeaderAppend append) =>
+        RecordBatchHeader.TryRead(append.Records, out var header) ? header.ProducerId : -1;
+
+    // A transaction's marker has no connection, and stays behind the batches of its producer.
     private bool MustBePutOff(LeaderAppend append) => append.Admission.IsPutOff
-        || (_putOffCounts.Count > 0 && (append.Connection is not { } one || _putOffCounts.ContainsKey(one)));
+        || (_putOffCounts.Count > 0 && (_putOffCounts.ContainsKey(append.Connection ?? this)
+            || (append.Connection is null && HasPutOff(ProducerIdOf(append)))));
+
+    private bool HasPutOff(long producerId) => _unpacking.Concat(_putOff).Any(one => ProducerIdOf(one) == producerId);
 
     /// <returns>Whether the caller is to call <see cref="PrepareAllAsync"/>.</returns>
     private bool PutOff(LeaderAppend append)

@@ -34,9 +34,8 @@ public sealed partial class AppendQueue(Partition partition) : IDiskWork
             && _time.GetElapsedTime(since) >= DiskExecutor.HangingTime)
         || partition.Disk.IsHanging(DiskClass.Commit);
 
-    /// <summary>Whether the queue has not moved for as long, even if only other work keeps its disk busy. Large
-    /// batches may be waiting for another log that hangs.</summary>
-    public bool IsHeldUp => partition.Log.Writes.IsHanging || Volatile.Read(ref _isPreparing);
+    /// <summary>Whether the queue has not moved for as long, even if only other work keeps its disk busy.</summary>
+    public bool IsHeldUp => partition.Log.Writes.IsHanging;
 
     /// <summary>Appends a batch, refuses it, or queues it.</summary>
     /// <returns>Whether it is queued. The caller is then to call <see cref="Start"/> soon.</returns>

@@ -54,13 +54,33 @@ public sealed class LargeBatchTests : IAsyncLifetime
     }
 
     [Fact]
+    public void The_transaction_of_another_producer_ends_while_a_large_batch_waits()
+    {
+        var partition = CreateAndTakeTurn();
+        _writer.SendOnly(Frame(Large));
+        Wait.Until(() => !partition.Appends.IsEmpty);
+        var producer = new TransactionalClient(_other, "till");
+        producer.Init();
+
+        Assert.Equal(ErrorCode.None, producer.Add("t"));
+        Assert.Equal(ErrorCode.None, producer.Produce(_other, "t", "sale", Version));
+        Assert.Equal(ErrorCode.None, producer.End(isCommit: true, version: 3));
+
+        Wait.Until(() => partition.LastStableOffset == 2);
+        partition.Log.LargeBatches.Release();
+        Assert.Equal(2, Receive().BaseOffset);
+    }
+
+    [Fact]
     public void A_large_batch_whose_request_has_timed_out_is_never_written()
     {
         var partition = CreateAndTakeTurn();
 
         _writer.SendOnly(Frame(Large, timeoutMs: 1));
 
-        Assert.Equal(ErrorCode.RequestTimedOut, Receive().ErrorCode);
+        var answer = Receive();
+        Assert.Equal(ErrorCode.RequestTimedOut, answer.ErrorCode);
+        Assert.Contains("decompressing large batches", answer.ErrorMessage, StringComparison.Ordinal);
         Assert.True(partition.Appends.IsEmpty);
         partition.Log.LargeBatches.Release();
         Assert.Equal(0, _other.Produce("t", Large));
