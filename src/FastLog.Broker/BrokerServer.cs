@@ -38,7 +38,7 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
     private readonly BrokerConfig _config;
     private readonly ILoggerFactory _loggers;
     private readonly LoggerConfigs _levels;
-    private readonly PinnedBlockPool _blocks;
+    private readonly BlockPool _blocks;
     private readonly CancellationTokenSource _stopping = new();
     private readonly TimeProvider _time;
     private readonly Authorizer? _authorizer;
@@ -57,7 +57,7 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
     {
         _node = node;
         _config = config;
-        _blocks = new PinnedBlockPool(config.PooledBytesMax);
+        _blocks = new BlockPool(config.PooledBytesMax);
         _loggers = loggers;
         _time = time;
         _channels = channels;

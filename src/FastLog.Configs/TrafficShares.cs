@@ -31,9 +31,8 @@ public readonly record struct TrafficShares(long QueuedBytes)
     /// <summary>The large buffers in which connections receive and send.</summary>
     public long BufferBytes => QueuedBytes;
 
-    /// <summary>The free blocks that the pool of the listeners keeps: about all that can be in use at a time. Pinned
-    /// blocks cannot be compacted, so dropping and allocating them under load takes more of the heap than keeping them.
-    /// </summary>
+    /// <summary>The free blocks that the pool of the listeners keeps: about all that can be in use at a time. Dropping
+    /// and allocating them under load would cause full collections.</summary>
     public long PooledBytes => 2 * QueuedBytes;
 
     /// <summary>The free blocks that the pool of the followers keeps.</summary>

@@ -12,7 +12,7 @@ namespace FastLog.Replication;
 /// <summary>All that replicates between this broker and others, wired; and its figures.</summary>
 public sealed class BrokerReplication : IAsyncDisposable
 {
-    private readonly PinnedBlockPool _blocks;
+    private readonly BlockPool _blocks;
     private readonly ReplicaRegistry _replicas;
     private readonly AlterPartitionSender _isrChanges;
     private readonly ReplicaFetchers _fetchers;
@@ -33,7 +33,7 @@ public sealed class BrokerReplication : IAsyncDisposable
         TimeProvider time,
         ILoggerFactory loggers)
     {
-        _blocks = new PinnedBlockPool(options().PooledBytesMax);
+        _blocks = new BlockPool(options().PooledBytesMax);
         _replicas = replicas;
         _isrChanges = new AlterPartitionSender(
             nodeId, BrokerEpoch, controller, time, loggers.CreateLogger(ReplicationLoggers.AlterPartitionSender));

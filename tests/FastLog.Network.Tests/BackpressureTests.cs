@@ -27,8 +27,8 @@ public sealed class BackpressureTests
         await Until.True(() => host.Processor.Held.Count == 10, "the bound is reached");
         long received = await Until.Settled(() => connection.BytesReceived);
         Assert.Equal(10, host.Processor.Held.Count);
-        Assert.InRange(received, 1_000_000, 1_000_000 + (2 * PinnedBlockPool.LargestPooledBytes));
-        Assert.InRange(host.Pool.OutstandingBytes, 0, 2 * PinnedBlockPool.LargestPooledBytes);
+        Assert.InRange(received, 1_000_000, 1_000_000 + (2 * BlockPool.LargestPooledBytes));
+        Assert.InRange(host.Pool.OutstandingBytes, 0, 2 * BlockPool.LargestPooledBytes);
         await AnswerAll(host, peer, 300);
         await sending;
         peer.Dispose();

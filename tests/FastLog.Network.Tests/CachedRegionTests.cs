@@ -51,7 +51,7 @@ public sealed class CachedRegionTests
         await client.ConnectAsync((IPEndPoint)listener.LocalEndpoint);
         using var socket = await listener.AcceptSocketAsync();
         var transport = new PlaintextTransportLayer(socket, way);
-        var output = new TransportSendBuffer(transport, new PinnedBlockPool());
+        var output = new TransportSendBuffer(transport, new BlockPool());
         using var region = file.Region(7, sizeBytes);
 
         var hasHopped = Task.Factory.StartNew(

@@ -5,7 +5,7 @@ namespace FastLog.Network.Tests;
 
 public sealed class FrameOutputTests : IDisposable
 {
-    private readonly PinnedBlockPool _pool = new();
+    private readonly BlockPool _pool = new();
 
     public void Dispose()
     {

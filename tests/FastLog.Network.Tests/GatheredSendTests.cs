@@ -9,7 +9,7 @@ public sealed class GatheredSendTests : IDisposable
 {
     private const int ResponseBytes = 8;
 
-    private readonly PinnedBlockPool _pool = new();
+    private readonly BlockPool _pool = new();
     private readonly Socket _listening = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
 
     public GatheredSendTests()

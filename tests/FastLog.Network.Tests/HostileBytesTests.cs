@@ -34,7 +34,7 @@ public sealed class HostileBytesTests
         BinaryPrimitives.WriteInt32BigEndian(start, 100_000_000);
         await slow.SendAsync(start);
         await Until.True(() => connection.BytesReceived == start.Length, "the start arrives");
-        Assert.InRange(host.Pool.OutstandingBytes, start.Length, start.Length + (2 * PinnedBlockPool.MediumBytes));
+        Assert.InRange(host.Pool.OutstandingBytes, start.Length, start.Length + (2 * BlockPool.MediumBytes));
 
         using TestPeer other = host.Connect();
         await other.SendFrameAsync([1, 2, 3]);

@@ -140,6 +140,29 @@ public sealed partial class MemoryBoundTests
         }
     }
 
+    [Theory]
+    [InlineData(20_000, false, true)]
+    [InlineData(20_000, true, false)]
+    [InlineData(1_000, false, false)]
+    public void A_sender_that_has_proved_to_be_fast_does_not_wait_behind_newcomers(
+        int earlierBytes, bool wasSlow, bool isGranted)
+    {
+        var budget = new ArrivalBudget(bytesMax: 100, requestBytesMax: 100_000);
+        var known = new ArrivalBudget.Claim(() => { });
+        Assert.True(Ask(known, earlierBytes));
+        known.IsSlow = wasSlow;
+        budget.Release(known);
+        Assert.Equal(2, Enumerable.Range(0, 10).Count(_ => Ask(new(() => { }), 20_000)));
+
+        Assert.Equal(isGranted, Ask(known, 20_000));
+
+        bool Ask(ArrivalBudget.Claim claim, int sizeBytes)
+        {
+            budget.Open(claim, sizeBytes, isOfNode: false);
+            return budget.TryReserve(claim, arrivedBytes: 0, sizeBytes);
+        }
+    }
+
     [Fact]
     public void Only_one_of_the_largest_requests_exceeds_the_bound()
     {

@@ -26,7 +26,7 @@ public sealed partial class MemoryBoundTests
         await Until.True(() => host.Pool.OutstandingBytes >= FrameBytes, "one request is read but for its end");
 
         // The oldest and the newest request, the bound, and two blocks for reading ahead on each connection.
-        var bytesMax = (2 * FrameBytes) + 1_000_000 + (peers.Length * 2 * PinnedBlockPool.MediumBytes);
+        var bytesMax = (2 * FrameBytes) + 1_000_000 + (peers.Length * 2 * BlockPool.MediumBytes);
         Assert.InRange(await Until.Settled(() => host.Pool.OutstandingBytes), 0, bytesMax);
         using var other = host.Connect();
         await other.SendFrameAsync([1, 2, 3]);
@@ -136,7 +136,7 @@ public sealed partial class MemoryBoundTests
         Assert.InRange(
             await Until.Settled(() => host.Pool.OutstandingBytes),
             0,
-            sharesBytes + (Count * PinnedBlockPool.SmallBytes));
+            sharesBytes + (Count * BlockPool.SmallBytes));
         await Task.WhenAll(peers.Select(async peer =>
         {
             await peer.SendAsync(frame.AsMemory(29_000));
@@ -164,7 +164,7 @@ public sealed partial class MemoryBoundTests
         Assert.InRange(
             await Until.Settled(() => host.Pool.OutstandingBytes),
             0,
-            (options.BufferBytesMax / 2) + (Count * 2 * PinnedBlockPool.SmallBytes));
+            (options.BufferBytesMax / 2) + (Count * 2 * BlockPool.SmallBytes));
         await Task.WhenAll(peers.Select(async peer =>
         {
             Assert.True((await peer.ReadFrameAsync()).AsSpan().SequenceEqual(file.Bytes));

@@ -9,7 +9,7 @@ public sealed class MovedHostTests : IDisposable
 {
     private static readonly IPAddress Elsewhere = IPAddress.Parse("127.0.0.2");
 
-    private readonly PinnedBlockPool _pool = new();
+    private readonly BlockPool _pool = new();
     private readonly ManualClock _clock = new();
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private int _lookupsCount;

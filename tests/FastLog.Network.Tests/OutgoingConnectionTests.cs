@@ -8,7 +8,7 @@ namespace FastLog.Network.Tests;
 
 public sealed class OutgoingConnectionTests : IDisposable
 {
-    private readonly PinnedBlockPool _pool = new();
+    private readonly BlockPool _pool = new();
 
     public void Dispose()
     {

@@ -9,7 +9,7 @@ namespace FastLog.Network.Tests;
 [System.Diagnostics.CodeAnalysis.SuppressMessage("Design", "CA1001", Justification = "xunit calls DisposeAsync.")]
 public sealed class TransportPipeReaderTests : IAsyncLifetime
 {
-    private readonly PinnedBlockPool _pool = new();
+    private readonly BlockPool _pool = new();
     private Socket _near = null!;
     private Socket _far = null!;
     private TransportPipeReader _reader = null!;
@@ -100,7 +100,7 @@ public sealed class TransportPipeReaderTests : IAsyncLifetime
         _reader.AdvanceTo((await _reader.ReadAsync()).Buffer.End);
 
         var waiting = _reader.ReadAsync();
-        Assert.InRange(_pool.OutstandingBytes, 0, PinnedBlockPool.SmallBytes);
+        Assert.InRange(_pool.OutstandingBytes, 0, BlockPool.SmallBytes);
         await _far.SendAsync(new byte[1]);
         await waiting;
     }
@@ -112,7 +112,7 @@ public sealed class TransportPipeReaderTests : IAsyncLifetime
         await _far.SendAsync(new byte[10_000]);
         var waiting = _reader.ReadAtLeastAsync(Wanted);
         await Until.True(() => _reader.BytesReceived == 10_000, "the bytes are received");
-        Assert.InRange(_pool.OutstandingBytes, 10_000, 10_000 + (2 * PinnedBlockPool.MediumBytes));
+        Assert.InRange(_pool.OutstandingBytes, 10_000, 10_000 + (2 * BlockPool.MediumBytes));
 
         await _far.SendAsync(new byte[990_000]);
         await Until.True(() => _reader.BytesReceived == 1_000_000, "the bytes are received");

@@ -24,7 +24,7 @@ internal class Stand : ServerNodes
     private static readonly TimeSpan SettleTimeMax = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan WaitTimeMax = TimeSpan.FromMinutes(20);
 
-    private readonly PinnedBlockPool _pool = new();
+    private readonly BlockPool _pool = new();
 
     public Stand(Trial trial, string? parentFolder = null, int nodesCount = 1)
         : this(trial, nodesCount, new FreshFolder(parentFolder ?? trial.Plan.DataFolders[0]))

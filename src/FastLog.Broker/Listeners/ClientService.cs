@@ -57,7 +57,7 @@ public sealed class ClientService : NodeService, IAsyncDisposable
         LoggerConfigs loggerConfigs,
         ListenerChannels channels,
         Logins logins,
-        PinnedBlockPool blocks,
+        BlockPool blocks,
         ILoggerFactory loggers,
         TimeProvider time,
         long? heapBytes)

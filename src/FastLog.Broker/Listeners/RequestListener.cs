@@ -30,7 +30,7 @@ public sealed class RequestListener : IAsyncDisposable
         ListenerChannels channels,
         RequestDispatcher dispatcher,
         BrokerConfig config,
-        PinnedBlockPool blocks,
+        BlockPool blocks,
         TimeProvider time,
         ILogger<SocketListener> logger)
     {

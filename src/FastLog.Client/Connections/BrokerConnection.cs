@@ -46,7 +46,7 @@ internal sealed class BrokerConnection : IAsyncDisposable
     public static async Task<BrokerConnection> OpenAsync(
         BrokerEndpoint endpoint,
         ClientOptions options,
-        PinnedBlockPool pool,
+        BlockPool pool,
         bool continuesOnReadLoop,
         CancellationToken cancellationToken)
     {

@@ -4,7 +4,7 @@ using FastLog.Protocol;
 namespace FastLog.Client;
 
 /// <summary>The one connection to a broker for one use: opened when asked for, opened anew when it was lost.</summary>
-internal sealed class BrokerSlot(ConnectionUse use, ClientOptions options, PinnedBlockPool pool) : IAsyncDisposable
+internal sealed class BrokerSlot(ConnectionUse use, ClientOptions options, BlockPool pool) : IAsyncDisposable
 {
     private static readonly TimeSpan LossKeptTime = TimeSpan.FromSeconds(3);
 

@@ -18,7 +18,7 @@ internal sealed partial class ClusterClient : IAsyncDisposable
 
     private readonly ClientOptions _options;
     private readonly IReadOnlyList<BrokerEndpoint> _bootstrap;
-    private readonly PinnedBlockPool _pool = new();
+    private readonly BlockPool _pool = new();
     private readonly ConcurrentDictionary<(BrokerEndpoint Endpoint, ConnectionUse Use), BrokerSlot> _slots = new();
     private readonly BrokerPresence _presence;
     private volatile ClusterMetadata _metadata = ClusterMetadata.Empty;

@@ -23,7 +23,7 @@ internal sealed class WatchedNode : IWatchedNode, IAsyncDisposable
     private readonly NodeParts _parts;
     private readonly TimeProvider _time;
     private readonly ProgressWatch _progress;
-    private readonly PinnedBlockPool _pool = new();
+    private readonly BlockPool _pool = new();
     private readonly PeerConnections _toBrokers;
     private readonly PeerConnections _toControllers;
     private readonly Dictionary<PeerConnection, PulseLink> _links = [];

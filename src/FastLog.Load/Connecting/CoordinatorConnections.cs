@@ -17,7 +17,7 @@ internal sealed class CoordinatorConnections : IAsyncDisposable
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan PatienceMax = TimeSpan.FromSeconds(60);
 
-    private readonly PinnedBlockPool _pool = new();
+    private readonly BlockPool _pool = new();
     private readonly List<BrokerConnection> _connections = [];
 
     /// <summary>All of them.</summary>

@@ -24,7 +24,7 @@ internal sealed class ConnectionLoad(LoadTarget target, int clientsCount, LoadEx
             + "(the results count each connection as one record)";
         var conditions = Announcement.Make(target, new() { Work = work, Cluster = cluster }, extent);
         using LoadStop stop = new(cancellationToken);
-        using PinnedBlockPool pool = new();
+        using BlockPool pool = new();
         var made = new MeasuredFlow(clientsCount);
         var result = await new LoadMeter(LoadKind.Connections, target, conditions, made, null, stop)
             .RunAsync(extent, ConnectAsync).ConfigureAwait(false);

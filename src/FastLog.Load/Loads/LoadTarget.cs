@@ -73,7 +73,7 @@ internal sealed record LoadTarget
     };
 
     /// <summary>Opens a bare connection to the first broker.</summary>
-    internal Task<BrokerConnection> ConnectAsync(PinnedBlockPool pool, CancellationToken cancellationToken) =>
+    internal Task<BrokerConnection> ConnectAsync(BlockPool pool, CancellationToken cancellationToken) =>
         BrokerConnection.OpenAsync(
             BrokerEndpoint.ParseList(BootstrapServers)[0], Client, pool, continuesOnReadLoop: false, cancellationToken);
 

@@ -21,7 +21,7 @@ internal sealed class ReplayedProducer(ReplayLeader leader, byte[] batch, InitPr
     public static async Task<ReplayedProducer> CreateAsync(
         LoadTarget target, ReplayLeader leader, ReplayedProduce produce, CancellationToken cancellationToken)
     {
-        using var pool = new PinnedBlockPool();
+        using var pool = new BlockPool();
         await using var connection = await target.ConnectAsync(pool, cancellationToken).ConfigureAwait(false);
         var request = new InitProducerIdRequest { TransactionalId = null, TransactionTimeoutMs = int.MaxValue };
         var identity = await CoordinatorConnections.WhenReadyAsync(

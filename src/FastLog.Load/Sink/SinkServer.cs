@@ -7,7 +7,7 @@ namespace FastLog.Load.Sink;
 /// generator's own ceiling.</summary>
 internal sealed class SinkServer : IAsyncDisposable
 {
-    private readonly PinnedBlockPool _pool = new();
+    private readonly BlockPool _pool = new();
     private readonly SocketListener _listener;
 
     /// <summary>Listens on the loopback address.</summary>

@@ -24,7 +24,7 @@ internal static class RestingIds
     {
         var made = 0;
         using var progress = LiveProgress.Start(target, "transactional ids", count, () => Volatile.Read(ref made));
-        using var pool = new PinnedBlockPool();
+        using var pool = new BlockPool();
         var next = -1;
         await Task.WhenAll(Enumerable.Range(0, Math.Min(count, ConnectionsCount)).Select(async _ =>
         {

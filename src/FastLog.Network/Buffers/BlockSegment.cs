@@ -7,13 +7,13 @@ namespace FastLog.Network;
 internal sealed class BlockSegment : ReadOnlySequenceSegment<byte>
 {
     /// <summary>The block that holds the bytes; this segment is one of its owners.</summary>
-    public PinnedBlock? Block { get; private set; }
+    public PooledBlock? Block { get; private set; }
 
     /// <summary>The following segment, or the next one in a list of spare segments.</summary>
     public BlockSegment? NextSegment => (BlockSegment?)Next;
 
     /// <summary>Takes ownership of <paramref name="block"/>; <paramref name="memory"/> is the part in use.</summary>
-    public void Take(PinnedBlock block, ReadOnlyMemory<byte> memory, long runningIndex)
+    public void Take(PooledBlock block, ReadOnlyMemory<byte> memory, long runningIndex)
     {
         Invariant.Check(Block is null, "a segment in use was given a block");
         Block = block;
@@ -29,7 +29,7 @@ internal sealed class BlockSegment : ReadOnlySequenceSegment<byte>
     /// <summary>Gives the block up and leaves the segment ready for another.</summary>
     public void Release()
     {
-        PinnedBlock? block = Block;
+        PooledBlock? block = Block;
         Block = null;
         Memory = default;
         Next = null;

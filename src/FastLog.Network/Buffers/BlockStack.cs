@@ -10,9 +10,9 @@ internal sealed class BlockStack
 {
     private readonly Pile[] _piles = [.. Enumerable.Range(0, Environment.ProcessorCount).Select(_ => new Pile())];
 
-    public void Push(PinnedBlock block) => _piles[Thread.GetCurrentProcessorId() % _piles.Length].Push(block);
+    public void Push(PooledBlock block) => _piles[Thread.GetCurrentProcessorId() % _piles.Length].Push(block);
 
-    public bool TryPop([NotNullWhen(true)] out PinnedBlock? block)
+    public bool TryPop([NotNullWhen(true)] out PooledBlock? block)
     {
         var core = Thread.GetCurrentProcessorId();
         block = null;
@@ -30,9 +30,9 @@ internal sealed class BlockStack
     private sealed class Pile
     {
         private readonly Lock _gate = new();
-        private volatile PinnedBlock? _top;
+        private volatile PooledBlock? _top;
 
-        public void Push(PinnedBlock block)
+        public void Push(PooledBlock block)
         {
             lock (_gate)
             {
@@ -42,11 +42,11 @@ internal sealed class BlockStack
 
         public long DropUnused()
         {
-            PinnedBlock? block;
+            PooledBlock? block;
             lock (_gate)
             {
                 // The unused ones are at the bottom.
-                PinnedBlock? last = null;
+                PooledBlock? last = null;
                 for (block = _top; block is { IsUnused: false }; block = block.NextFree)
                 {
                     (last, block.IsUnused) = (block, true);
@@ -71,7 +71,7 @@ internal sealed class BlockStack
             return bytes;
         }
 
-        public PinnedBlock? Pop()
+        public PooledBlock? Pop()
         {
             if (_top is null)
             {

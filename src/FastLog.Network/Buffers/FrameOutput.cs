@@ -16,9 +16,9 @@ public sealed class FrameOutput : IMessageOutput
 {
     private const int OwnBytes = 512;
 
-    private readonly PinnedBlockPool _pool;
-    private readonly byte[] _own = GC.AllocateUninitializedArray<byte>(OwnBytes, pinned: true);
-    private readonly List<PinnedBlock> _blocks = new(2);
+    private readonly BlockPool _pool;
+    private readonly byte[] _own = new byte[OwnBytes];
+    private readonly List<PooledBlock> _blocks = new(2);
     private readonly List<FramePart> _parts = new(4);
     private byte[] _current;
     private int _partStart;
@@ -26,7 +26,7 @@ public sealed class FrameOutput : IMessageOutput
     private long _sealedBytes;
     private long _memoryBytes;
 
-    internal FrameOutput(PinnedBlockPool pool)
+    internal FrameOutput(BlockPool pool)
     {
         _pool = pool;
         _current = _own;
@@ -112,7 +112,7 @@ public sealed class FrameOutput : IMessageOutput
             part.Region?.Dispose();
         }
 
-        foreach (PinnedBlock block in _blocks)
+        foreach (PooledBlock block in _blocks)
         {
             block.Dispose();
         }
@@ -136,8 +136,8 @@ public sealed class FrameOutput : IMessageOutput
 
         SealPart();
         // Each block doubles what there is, up to the largest pooled one, so that long messages have few parts.
-        long growth = Math.Clamp(_memoryBytes, PinnedBlockPool.SmallBytes, PinnedBlockPool.LargestPooledBytes);
-        PinnedBlock block = _pool.RentBlock((int)Math.Max(sizeHint, growth));
+        long growth = Math.Clamp(_memoryBytes, BlockPool.SmallBytes, BlockPool.LargestPooledBytes);
+        PooledBlock block = _pool.RentBlock((int)Math.Max(sizeHint, growth));
         _blocks.Add(block);
         _memoryBytes += block.Capacity;
         _current = block.Array;

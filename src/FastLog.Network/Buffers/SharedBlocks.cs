@@ -53,7 +53,7 @@ public sealed class SharedBlocks
         _used = 0;
     }
 
-    private BlockSegment Append(PinnedBlock block, ReadOnlyMemory<byte> memory, long index, BlockSegment? last)
+    private BlockSegment Append(PooledBlock block, ReadOnlyMemory<byte> memory, long index, BlockSegment? last)
     {
         if (_used == _segments.Count)
         {

@@ -35,7 +35,7 @@ public sealed partial class OutgoingConnection : IAsyncDisposable
     private readonly Task _loops;
 
     private OutgoingConnection(
-        TransportLayer transport, PinnedBlockPool pool, OutgoingConnectionOptions options, TimeProvider time)
+        TransportLayer transport, BlockPool pool, OutgoingConnectionOptions options, TimeProvider time)
     {
         _transport = transport;
         _options = options;
@@ -89,7 +89,7 @@ public sealed partial class OutgoingConnection : IAsyncDisposable
         string host,
         int port,
         OutgoingConnectionOptions options,
-        PinnedBlockPool pool,
+        BlockPool pool,
         TimeProvider? time = null,
         CancellationToken cancellationToken = default)
     {

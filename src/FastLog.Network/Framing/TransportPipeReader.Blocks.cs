@@ -35,8 +35,8 @@ internal sealed partial class TransportPipeReader
             return FreshBlockBytes;
         }
 
-        var ceiling = Math.Max(PinnedBlockPool.MediumBytes, _bufferedBytes);
-        var wanted = PinnedBlockPool.RoundUp((int)Math.Min(missingBytes, PinnedBlockPool.LargestPooledBytes));
+        var ceiling = Math.Max(BlockPool.MediumBytes, _bufferedBytes);
+        var wanted = BlockPool.RoundUp((int)Math.Min(missingBytes, BlockPool.LargestPooledBytes));
 
         // What is missing is what was counted, so a block beyond those for reading ahead must be nearly filled by it.
         while (wanted > ceiling || (wanted > AheadBytesMax && missingBytes < wanted / 4 * 3))
@@ -51,12 +51,12 @@ internal sealed partial class TransportPipeReader
     private static int FreshBlockBytesAfter(int received, int spaceBytes)
     {
         var bytes = received == spaceBytes
-            ? PinnedBlockPool.RoundUp(Math.Min(received + 1, PinnedBlockPool.MediumBytes))
-            : PinnedBlockPool.RoundUp(Math.Min(received, PinnedBlockPool.MediumBytes));
-        return Math.Max(bytes, PinnedBlockPool.SmallBytes);
+            ? BlockPool.RoundUp(Math.Min(received + 1, BlockPool.MediumBytes))
+            : BlockPool.RoundUp(Math.Min(received, BlockPool.MediumBytes));
+        return Math.Max(bytes, BlockPool.SmallBytes);
     }
 
-    private void AppendBlock(PinnedBlock block)
+    private void AppendBlock(PooledBlock block)
     {
         var segment = _segments.Rent();
         segment.Take(block, default, _last is null ? 0 : _last.RunningIndex + _lastEnd);
@@ -129,6 +129,6 @@ internal sealed partial class TransportPipeReader
     }
 
     /// <summary>A block that a response frame still looks at must not be received into from its start.</summary>
-    private static bool IsWorthKeeping(PinnedBlock block) =>
-        block.Capacity <= PinnedBlockPool.SmallBytes && !block.IsShared;
+    private static bool IsWorthKeeping(PooledBlock block) =>
+        block.Capacity <= BlockPool.SmallBytes && !block.IsShared;
 }

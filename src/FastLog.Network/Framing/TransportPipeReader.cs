@@ -27,7 +27,7 @@ namespace FastLog.Network;
 internal sealed partial class TransportPipeReader : PipeReader
 {
     private readonly TransportLayer _transport;
-    private readonly PinnedBlockPool _pool;
+    private readonly BlockPool _pool;
     private readonly SegmentStore _segments = new();
     private readonly Lock _cancelGate = new();
     private readonly Action _onReceived;
@@ -44,12 +44,12 @@ internal sealed partial class TransportPipeReader : PipeReader
     private long _bufferedBytes;
     private long _bytesReceived;
     private bool _allExamined = true;
-    private int _freshBlockBytes = PinnedBlockPool.SmallBytes;
+    private int _freshBlockBytes = BlockPool.SmallBytes;
     private bool _endOfStream;
     private bool _readerCompleted;
 
     /// <summary>Makes a reader; the transport stays the caller's.</summary>
-    public TransportPipeReader(TransportLayer transport, PinnedBlockPool pool)
+    public TransportPipeReader(TransportLayer transport, BlockPool pool)
     {
         ArgumentNullException.ThrowIfNull(transport);
         ArgumentNullException.ThrowIfNull(pool);
@@ -65,13 +65,13 @@ internal sealed partial class TransportPipeReader : PipeReader
     internal Action<bool>? BeforeWait { get; set; }
 
     /// <summary>The largest block that receives more than a read asks for.</summary>
-    internal int AheadBytesMax { get; set; } = PinnedBlockPool.MediumBytes;
+    internal int AheadBytesMax { get; set; } = BlockPool.MediumBytes;
 
     /// <summary>Whether all that was received is consumed.</summary>
     internal bool IsEmpty => _bufferedBytes == 0;
 
     /// <summary>Whether the last receive called for more than a small block.</summary>
-    internal bool IsBusy => _freshBlockBytes > PinnedBlockPool.SmallBytes;
+    internal bool IsBusy => _freshBlockBytes > BlockPool.SmallBytes;
 
     /// <inheritdoc/>
     public override bool TryRead(out ReadResult result)

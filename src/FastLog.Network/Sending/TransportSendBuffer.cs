@@ -28,17 +28,17 @@ public sealed class TransportSendBuffer
     private const int FreeShareDivisor = 16;
 
     private readonly TransportLayer _transport;
-    private readonly PinnedBlockPool _pool;
+    private readonly BlockPool _pool;
     private DiskCall? _diskCall;
     private DiskCall.RegionCall? _read;
-    private PinnedBlock? _block;
+    private PooledBlock? _block;
     private int _blockBytes;
     private int _takenBytes;
     private int _filled;
     private long _bytesSent;
     private long _turnStartBytes;
 
-    internal TransportSendBuffer(TransportLayer transport, PinnedBlockPool pool)
+    internal TransportSendBuffer(TransportLayer transport, BlockPool pool)
     {
         _transport = transport;
         _pool = pool;
@@ -212,10 +212,10 @@ public sealed class TransportSendBuffer
     {
         if (Share is null)
         {
-            return PinnedBlockPool.MediumBytes;
+            return BlockPool.MediumBytes;
         }
 
-        for (var bytes = PinnedBlockPool.LargeBytes; bytes > PinnedBlockPool.SmallBytes; bytes /= 4)
+        for (var bytes = BlockPool.LargeBytes; bytes > BlockPool.SmallBytes; bytes /= 4)
         {
             // The encrypted copy is a little longer than the block, so its pooled array is twice as long.
             var heldBytes = _transport.Encrypts ? 3 * bytes : bytes;
@@ -226,7 +226,7 @@ public sealed class TransportSendBuffer
             }
         }
 
-        return PinnedBlockPool.SmallBytes;
+        return BlockPool.SmallBytes;
     }
 
     private int Read(FileRegion region, long offset, int bytesMax) =>

@@ -8,7 +8,8 @@ namespace FastLog.Network;
 /// <para>Unfinished requests could fill the bound and wait for each other for ever. So two of each size may leave it
 /// and arrive to their end. One is the oldest, so that every request has its turn. The other is the newest, so that a
 /// fast sender need not wait for all the slow ones that came before it. The largest requests have only the
-/// place of the oldest, since a second one would cost too much.</para>
+/// place of the oldest, since a second one would cost too much. For all other sizes, connections that have proved to
+/// be fast wait in a line of their own, where no crowd of slow newcomers can be ahead of them.</para>
 /// <para>Lock order: the gate of a <see cref="ResponseQueue"/>, then this one's; waiters are woken outside of it. The
 /// gate is taken only while some request is at the bound.</para>
 /// </remarks>
@@ -16,12 +17,13 @@ namespace FastLog.Network;
 /// <param name="requestBytesMax">The size of the largest request.</param>
 public sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
 {
-    // The requests of a line are a quarter as long as those of the line before it. One more line is for nodes.
+    // Each size is a quarter of the one before it. It has two lines, except for the largest. The last is for nodes.
     private const int SizesCount = 8;
+    private const int NodesIndex = (2 * SizesCount) - 1;
 
     private readonly Lock _gate = new();
     private readonly Line[] _lines =
-        [.. Enumerable.Range(0, SizesCount + 1).Select(index => new Line { LetsNewestAhead = index > 0 })];
+        [.. Enumerable.Range(0, NodesIndex + 1).Select(index => new Line { LetsNewestAhead = index > 0 })];
 
     private long _reservedBytes;
     private long _arrivedBytes;
@@ -48,14 +50,17 @@ public sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
     /// <summary>Begins the claim of a request. It reserves nothing yet.</summary>
     public void Open(Claim claim, int sizeBytes, bool isOfNode)
     {
-        var index = isOfNode ? SizesCount : 0;
-        for (var bytes = requestBytesMax / 4; sizeBytes <= bytes && index < SizesCount - 1; bytes /= 4)
+        var rank = 0;
+        for (var bytes = requestBytesMax / 4; sizeBytes <= bytes && rank < SizesCount - 1; bytes /= 4)
         {
-            index++;
+            rank++;
         }
 
+        claim.FastBytes = claim.IsSlow ? 0 : Math.Max(claim.FastBytes, claim.SizeBytes);
+        var isFast = claim.FastBytes >= sizeBytes / 4;
+        var index = isOfNode ? NodesIndex : Math.Max(0, (2 * rank) - (isFast ? 0 : 1));
         (claim.Budget, claim.SizeBytes) = (this, sizeBytes);
-        (claim.MayGoAhead, claim.IsSlow) = (!claim.IsSlow, false);
+        (claim.WasSlow, claim.IsSlow, claim.IsOld) = (claim.IsSlow, false, false);
         (claim.Line, claim.Number) = (_lines[index], Interlocked.Increment(ref _lastNumber));
     }
 
@@ -127,7 +132,7 @@ public sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
             if (claim.Line is not { } line || line.Newest != claim || line.FindNewest() is not { } newest
                 || newest.Number < claim.Number
                 || Interlocked.Read(ref _reservedBytes) + claim.ReservedBytes
-                    > bytesMax + Math.Max(bytesMax / 4, PinnedBlockPool.LargestPooledBytes))
+                    > bytesMax + Math.Max(bytesMax / 4, BlockPool.LargestPooledBytes))
             {
                 return;
             }
@@ -182,12 +187,12 @@ public sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
         }
     }
 
-    // Nodes and short requests come first. Long ones cannot starve, since each line has places of its own.
+    // Nodes, short requests and fast senders come first. No others starve, since each line has places of its own.
     private Claim? GrantNext()
     {
         lock (_gate)
         {
-            for (var index = SizesCount; index >= 0; index--)
+            for (var index = NodesIndex; index >= 0; index--)
             {
                 if (GrantNext(_lines[index]) is { } next)
                 {
@@ -257,12 +262,12 @@ public sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
         public Claim? FindNewest()
         {
             var place = Waiting.Last;
-            while (place is { Value.MayGoAhead: false })
+            while (place is { Value: { MayGoAhead: false, IsOld: false } })
             {
                 place = place.Previous;
             }
 
-            return place?.Value;
+            return place is { Value.MayGoAhead: true } ? place.Value : null;
         }
 
         public void Add(Claim claim)
@@ -304,8 +309,17 @@ public sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
         /// <summary>Whether its sender has kept this request waiting. The next one then does not go ahead.</summary>
         public bool IsSlow { get; set; }
 
+        /// <summary>The same of the request before.</summary>
+        public bool WasSlow { get; set; }
+
+        /// <summary>The size of its largest request since it last was slow.</summary>
+        public int FastBytes { get; set; }
+
+        /// <summary>Whether its request began some seconds ago, and so did all that wait before it.</summary>
+        public bool IsOld { get; set; }
+
         /// <summary>Whether it may get the place of the newest. That is for recent requests of fast senders.</summary>
-        public bool MayGoAhead { get; set; }
+        public bool MayGoAhead => !IsSlow && !WasSlow && !IsOld;
 
         public long ArrivedBytes { get; set; }
 

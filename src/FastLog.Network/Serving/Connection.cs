@@ -138,7 +138,7 @@ public sealed class Connection
         _awaitsLogin = true;
         LoginRequestBytesMax = requestBytesMax;
         // So little that an answer has to be read before the next request is taken.
-        Queue.MoveTo(_context.LoginBudget, PinnedBlockPool.SmallBytes);
+        Queue.MoveTo(_context.LoginBudget, BlockPool.SmallBytes);
     }
 
     /// <summary>The client has logged in, perhaps once more. Any thread may call it, before the answer.</summary>
@@ -359,17 +359,17 @@ public sealed class Connection
         ArrivalBudget.Claim claim = _reading.Claim;
         bool holdsRequest = claim.ReservedBytes > 0 && !Queue.IsWaitingForOthers;
         bool holdsAnswers =
-            Queue.IsSending && Queue.Bytes >= PinnedBlockPool.SmallBytes + _context.Options.RequestOverheadBytes;
+            Queue.IsSending && Queue.Bytes >= BlockPool.SmallBytes + _context.Options.RequestOverheadBytes;
         if (_slowWatch.IsStalled(holdsRequest, claim.Number, SlowSeconds))
         {
-            (claim.IsSlow, claim.MayGoAhead) = (true, false);
+            claim.IsSlow = true;
             claim.Budget?.LetNewerPass(claim);
         }
 
         // Otherwise a crowd of slow senders would keep the place taken, one after the other.
         if (_ageWatch.IsStalled(claim.IsOpen, claim.Number))
         {
-            claim.MayGoAhead = false;
+            claim.IsOld = true;
         }
 
         var isRequestInTheWay =
@@ -378,7 +378,7 @@ public sealed class Connection
 
         // A short request holds little, so each small block of it is progress enough.
         var progress = claim.GrantsCount
-            + (claim.SizeBytes <= PinnedBlockPool.MediumBytes ? BytesReceived / PinnedBlockPool.SmallBytes : 0);
+            + (claim.SizeBytes <= BlockPool.MediumBytes ? BytesReceived / BlockPool.SmallBytes : 0);
         string? what =
             _receiveWatch.IsStalled(isRequestInTheWay, progress) ? "finish its request"
             : _sendWatch.IsStalled(areAnswersInTheWay, BytesSent) ? "read its responses"

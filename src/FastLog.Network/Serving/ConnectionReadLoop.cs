@@ -10,7 +10,7 @@ namespace FastLog.Network;
 internal sealed class ConnectionReadLoop(Connection connection, ServingContext context, TransportPipeReader reader)
 {
     /// <summary>A long frame reserves at most so many bytes ahead.</summary>
-    private const int ArrivalStepBytes = PinnedBlockPool.LargestPooledBytes;
+    private const int ArrivalStepBytes = BlockPool.LargestPooledBytes;
 
     /// <summary>After so many bytes since it last began to wait, the loop leaves its thread to other
     /// connections.</summary>
@@ -186,7 +186,7 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
     {
         var arrivedBytes = arrived.Length;
         _needed = FrameDecoder.SizeFieldBytes + sizeBytes;
-        if (sizeBytes <= PinnedBlockPool.SmallBytes)
+        if (sizeBytes <= BlockPool.SmallBytes)
         {
             return PassEnd.NeedsBytes;
         }
@@ -198,7 +198,7 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
 
         if (!_claim.IsOpen)
         {
-            if (sizeBytes <= PinnedBlockPool.MediumBytes && _readAhead.TryBegin())
+            if (sizeBytes <= BlockPool.MediumBytes && _readAhead.TryBegin())
             {
                 return PassEnd.NeedsBytes;
             }
@@ -224,7 +224,7 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
         }
 
         // In steps that grow with what has arrived: announcing much reserves little.
-        long stepBytes = Math.Clamp(3 * arrivedBytes, PinnedBlockPool.SmallBytes, ArrivalStepBytes);
+        long stepBytes = Math.Clamp(3 * arrivedBytes, BlockPool.SmallBytes, ArrivalStepBytes);
         _needed = (int)Math.Min(_needed, arrivedBytes + stepBytes);
         return EndOf(_queue.TryReserve(_claim, arrivedBytes, _needed));
     }

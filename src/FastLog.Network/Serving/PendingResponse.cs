@@ -15,7 +15,7 @@ public sealed class PendingResponse
     private readonly FrameOutput _frame;
     private RequestTimes _times;
 
-    internal PendingResponse(PinnedBlockPool pool) => _frame = new FrameOutput(pool);
+    internal PendingResponse(BlockPool pool) => _frame = new FrameOutput(pool);
 
     /// <summary>Where the response is written: header and body, without the size field.</summary>
     public IMessageOutput Output => _frame;

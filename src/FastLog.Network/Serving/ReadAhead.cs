@@ -4,7 +4,7 @@ namespace FastLog.Network;
 internal sealed class ReadAhead
 {
     // A request may begin in one block and end in the next.
-    private const int HeldBytes = 2 * PinnedBlockPool.MediumBytes;
+    private const int HeldBytes = 2 * BlockPool.MediumBytes;
 
     private readonly BufferShare _share;
     private readonly TransportPipeReader _reader;
@@ -12,17 +12,17 @@ internal sealed class ReadAhead
     public ReadAhead(BufferShare share, TransportPipeReader reader)
     {
         (_share, _reader) = (share, reader);
-        reader.AheadBytesMax = PinnedBlockPool.SmallBytes;
+        reader.AheadBytesMax = BlockPool.SmallBytes;
     }
 
-    private bool IsOn => _reader.AheadBytesMax > PinnedBlockPool.SmallBytes;
+    private bool IsOn => _reader.AheadBytesMax > BlockPool.SmallBytes;
 
     /// <summary>Has the connection read ahead, if it sends much and there is room for that.</summary>
     public bool TryBegin()
     {
         if (!IsOn && _reader.IsBusy && _share.TryTake(HeldBytes))
         {
-            _reader.AheadBytesMax = PinnedBlockPool.MediumBytes;
+            _reader.AheadBytesMax = BlockPool.MediumBytes;
         }
 
         return IsOn;
@@ -47,7 +47,7 @@ internal sealed class ReadAhead
         if (IsOn)
         {
             _share.Return(HeldBytes);
-            _reader.AheadBytesMax = PinnedBlockPool.SmallBytes;
+            _reader.AheadBytesMax = BlockPool.SmallBytes;
         }
     }
 }

@@ -144,8 +144,8 @@ public sealed partial class ResponseQueue
     // Produces that fill the bound may wait for a follower's fetch, and members must not miss their heartbeats.
     private bool IsShort(RequestStream? stream, long bytes) =>
         (connection.Kind == PeerKind.Node && stream is not { IsOfWrites: true }) || (stream is { IsWaitedFor: true }
-            ? (_count == 0 || _unfinished > 0) && bytes <= PinnedBlockPool.MediumBytes
-            : _count == 0 && bytes <= (stream is null ? PinnedBlockPool.MediumBytes : PinnedBlockPool.SmallBytes));
+            ? (_count == 0 || _unfinished > 0) && bytes <= BlockPool.MediumBytes
+            : _count == 0 && bytes <= (stream is null ? BlockPool.MediumBytes : BlockPool.SmallBytes));
 
     private Admission ChargeIfRoom(RequestBytesBudget? shared, long bytes, bool isShort)
     {

@@ -123,8 +123,11 @@ public sealed partial class ResponseQueue(
         PendingResponse response, RequestStream? stream, long bytes, long chargedBytes, bool isReserved)
     {
         response.Queue = this;
-        var factor = stream is null && bytes > PinnedBlockPool.MediumBytes ? options.DecodedFactor : 1;
-        response.ChargedBytes = (factor * bytes) + options.RequestOverheadBytes;
+        // The room that short requests have beyond the bound allows for no more than one largest request.
+        var decodedBytes = stream is null && bytes > BlockPool.MediumBytes
+            ? Math.Min(options.DecodedFactor * bytes, options.SocketRequestBytesMax)
+            : bytes;
+        response.ChargedBytes = decodedBytes + options.RequestOverheadBytes;
         response.IsWrite = IsWrite(stream);
         lock (_gate)
         {

@@ -6,7 +6,7 @@ namespace FastLog.Network;
 
 /// <summary>What all connections of a listener share.</summary>
 internal sealed class ServingContext(
-    NetworkOptions options, IRequestProcessor processor, PinnedBlockPool pool, TimeProvider time, ILogger logger)
+    NetworkOptions options, IRequestProcessor processor, BlockPool pool, TimeProvider time, ILogger logger)
 {
     private readonly ObjectPool<PendingResponse> _freeResponses =
         ObjectPools.Of(() => new PendingResponse(pool), keptMax: 8192);
@@ -18,7 +18,7 @@ internal sealed class ServingContext(
 
     public IRequestProcessor Processor => processor;
 
-    public PinnedBlockPool Pool => pool;
+    public BlockPool Pool => pool;
 
     public TimeProvider Time => time;
 
@@ -40,7 +40,7 @@ internal sealed class ServingContext(
     /// <summary>The one of fetches, commits, joins and the like. Blocked writes may be waiting for those.</summary>
     public ArrivalBudget OtherArrivals { get; } = new(
         options.QueuedBytesMax < 0 ? -1 : options.QueuedBytesMax / 8,
-        (int)Math.Clamp(options.QueuedBytesMax / 16, PinnedBlockPool.LargestPooledBytes, int.MaxValue));
+        (int)Math.Clamp(options.QueuedBytesMax / 16, BlockPool.LargestPooledBytes, int.MaxValue));
 
     public BufferShare ReceiveBuffers { get; } = new(options.BufferBytesMax / 2);
 
@@ -51,7 +51,7 @@ internal sealed class ServingContext(
     /// <summary>The one of clients that have not logged in yet: they take nothing from those that have. Small requests,
     /// which most logins are, never wait for those who want much.</summary>
     public RequestBytesBudget LoginBudget { get; } =
-        new(options.LoginBytesMax, PinnedBlockPool.SmallBytes + options.RequestOverheadBytes);
+        new(options.LoginBytesMax, BlockPool.SmallBytes + options.RequestOverheadBytes);
 
     /// <summary>For listeners that name no other.</summary>
     public PlaintextChannelBuilder Plaintext { get; } = new PlaintextChannelBuilder(options.FileRegionSending);

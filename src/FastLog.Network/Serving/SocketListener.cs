@@ -42,7 +42,7 @@ public sealed class SocketListener : IAsyncDisposable
     public SocketListener(
         NetworkOptions options,
         IRequestProcessor processor,
-        PinnedBlockPool pool,
+        BlockPool pool,
         TimeProvider? time = null,
         ILogger? logger = null)
     {

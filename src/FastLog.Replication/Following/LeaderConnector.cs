@@ -18,7 +18,7 @@ internal sealed class LeaderConnector(
     int nodeId,
     Func<ReplicationConfig> options,
     Func<int, string, BrokerEndPoint?> endPointOf,
-    PinnedBlockPool blocks,
+    BlockPool blocks,
     TimeProvider time,
     ILogger logger) : ILeaderConnector
 {

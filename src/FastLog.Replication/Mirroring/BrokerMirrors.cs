@@ -32,7 +32,7 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
     private readonly IControllerChannel _controller;
     private readonly BrokerConfig _config;
     private readonly ILogger _logger;
-    private readonly PinnedBlockPool _blocks;
+    private readonly BlockPool _blocks;
     private readonly BackgroundLoop _looks;
     private readonly ConcurrentDictionary<IMirrorTarget, MirroredPartition> _mirrored = [];
 

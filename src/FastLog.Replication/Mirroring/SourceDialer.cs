@@ -11,7 +11,7 @@ namespace FastLog.Replication.Mirroring;
 
 /// <summary>Opens connections to a mirror's source, and to no other cluster that has its address by now.</summary>
 internal sealed class SourceDialer(
-    MirrorImage mirror, BrokerConfig broker, PinnedBlockPool blocks, TimeProvider time, ILogger logger)
+    MirrorImage mirror, BrokerConfig broker, BlockPool blocks, TimeProvider time, ILogger logger)
 {
     // Kafka 2.1, the first that sends every codec.
     private const short FetchVersionMin = 10;

@@ -61,7 +61,7 @@ public sealed partial class NodeConnection : IAsyncDisposable
     public static Task<NodeConnection> OpenAsync(
         NodeAddress address,
         NodeConnectionOptions options,
-        PinnedBlockPool pool,
+        BlockPool pool,
         CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -71,7 +71,7 @@ public sealed partial class NodeConnection : IAsyncDisposable
     private static async Task<NodeConnection> OpenAsync(
         NodeAddress address,
         NodeConnectionOptions options,
-        PinnedBlockPool pool,
+        BlockPool pool,
         short firstVersion,
         CancellationToken cancellationToken)
     {

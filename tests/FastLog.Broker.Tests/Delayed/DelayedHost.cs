@@ -15,7 +15,7 @@ internal sealed class DelayedHost : IRequestProcessor, IAsyncDisposable
 {
     private static readonly RequestStream Everything = new();
 
-    private readonly PinnedBlockPool _blocks = new();
+    private readonly BlockPool _blocks = new();
     private readonly SocketListener _listener;
     private readonly Action<RequestContext> _onRequest;
 

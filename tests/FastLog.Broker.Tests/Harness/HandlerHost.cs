@@ -6,7 +6,7 @@ namespace FastLog.Broker.Tests.Harness;
 /// <summary>A listener with some handlers and no node behind it.</summary>
 internal sealed class HandlerHost : IAsyncDisposable
 {
-    private readonly PinnedBlockPool _blocks = new();
+    private readonly BlockPool _blocks = new();
     private readonly SocketListener _listener;
 
     public HandlerHost(params RequestHandler[] handlers)

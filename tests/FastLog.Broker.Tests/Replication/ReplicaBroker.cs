@@ -26,7 +26,7 @@ namespace FastLog.Broker.Tests.Replication;
 internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
 {
     private readonly TestController _controller;
-    private readonly PinnedBlockPool _blocks = new();
+    private readonly BlockPool _blocks = new();
     private readonly TimerWheel _wheel = new(TimeProvider.System);
     private readonly SocketListener _listener;
     private readonly BrokerReplication _replication;

@@ -10,7 +10,7 @@ namespace FastLog.Broker.Tests.Requests;
 /// <summary>Who a handler is told that it answers.</summary>
 public sealed class PrincipalTests : IAsyncLifetime
 {
-    private readonly PinnedBlockPool _blocks = new();
+    private readonly BlockPool _blocks = new();
     private readonly SocketListener _listener;
 
     public PrincipalTests() =>

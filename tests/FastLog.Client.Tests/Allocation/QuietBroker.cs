@@ -13,7 +13,7 @@ namespace FastLog.Client.Tests.Allocation;
 /// </summary>
 internal sealed class QuietBroker : IRequestProcessor, IAsyncDisposable
 {
-    private readonly PinnedBlockPool _pool = new();
+    private readonly BlockPool _pool = new();
     private readonly SocketListener _listener;
     private readonly StringCache _strings = new();
     private readonly Lock _gate = new();

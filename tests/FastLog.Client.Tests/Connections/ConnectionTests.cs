@@ -17,7 +17,7 @@ public class ConnectionTests
         await using FakeCluster cluster = new();
         cluster.VersionMax[ApiKey.ApiVersions] = versionMax;
         cluster.VersionMax[ApiKey.Fetch] = 11;
-        using PinnedBlockPool pool = new();
+        using BlockPool pool = new();
         await using BrokerConnection connection = await OpenAsync(cluster, pool);
         Assert.Equal(11, connection.VersionOf(ApiKey.Fetch));
         Assert.Equal(5, connection.VersionOf(ApiKey.Fetch, versionMax: 5));
@@ -31,7 +31,7 @@ public class ConnectionTests
     {
         await using FakeCluster cluster = new();
         cluster.VersionMax[ApiKey.Fetch] = 3;
-        using PinnedBlockPool pool = new();
+        using BlockPool pool = new();
         await using BrokerConnection connection = await OpenAsync(cluster, pool);
         KafkaException e = Assert.Throws<KafkaException>(() => connection.VersionOf(ApiKey.Fetch));
         Assert.Equal(ErrorCode.UnsupportedVersion, e.ErrorCode);
@@ -74,7 +74,7 @@ public class ConnectionTests
         Assert.Equal(1000, backoff.After(int.MaxValue).TotalMilliseconds);
     }
 
-    private static Task<BrokerConnection> OpenAsync(FakeCluster cluster, PinnedBlockPool pool) =>
+    private static Task<BrokerConnection> OpenAsync(FakeCluster cluster, BlockPool pool) =>
         BrokerConnection.OpenAsync(
             BrokerEndpoint.Parse(cluster.BootstrapServers), new ClientOptions(), pool, false, Wait.Timeout());
 }

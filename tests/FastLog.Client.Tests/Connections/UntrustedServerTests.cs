@@ -18,7 +18,7 @@ public sealed class UntrustedServerTests
         await using FakeCluster cluster = new();
         cluster.VersionMax[ApiKey.ApiVersions] = versionMax;
         cluster.Closes = header => header.ApiKey == (short)ApiKey.ApiVersions && header.ApiVersion > versionMax;
-        using PinnedBlockPool pool = new();
+        using BlockPool pool = new();
 
         await using var connection = await BrokerConnection.OpenAsync(
             new("127.0.0.1", cluster.Brokers[0].EndPoint.Port), new(), pool, false, Wait.Timeout());
@@ -37,7 +37,7 @@ public sealed class UntrustedServerTests
             versions.Add(header.ApiVersion);
             return true;
         };
-        using PinnedBlockPool pool = new();
+        using BlockPool pool = new();
 
         await Assert.ThrowsAsync<KafkaException>(() => BrokerConnection.OpenAsync(
             new("127.0.0.1", cluster.Brokers[0].EndPoint.Port), new(), pool, false, Wait.Timeout()));
@@ -54,7 +54,7 @@ public sealed class UntrustedServerTests
         await using FakeCluster cluster = new();
         var topic = new MetadataResponse.MetadataResponseTopic { Name = new('t', nameLength) };
         cluster.ChangeMetadata = answer => answer.Topics.AddRange(Enumerable.Repeat(topic, topicsCount));
-        using PinnedBlockPool pool = new();
+        using BlockPool pool = new();
         await using var connection = await NodeConnection.OpenAsync(
             new("127.0.0.1", cluster.Brokers[0].EndPoint.Port),
             new() { Limits = AnswerLimits.ForHeap(1 << 20) },
@@ -82,7 +82,7 @@ public sealed class UntrustedServerTests
         }
 
         cluster.ChangeMetadata = answer => answer.Topics.Add(topic);
-        using PinnedBlockPool pool = new();
+        using BlockPool pool = new();
         await using var connection = await NodeConnection.OpenAsync(
             new("127.0.0.1", cluster.Brokers[0].EndPoint.Port),
             new() { Limits = AnswerLimits.ForHeap(1 << 20) },
@@ -114,7 +114,7 @@ public sealed class UntrustedServerTests
     [Fact]
     public async Task An_address_that_cannot_exist_is_a_broker_that_cannot_be_reached()
     {
-        using PinnedBlockPool pool = new();
+        using BlockPool pool = new();
 
         var failure = await Assert.ThrowsAsync<KafkaException>(
             () => BrokerConnection.OpenAsync(new("127.0.0.1", -1), new(), pool, false, Wait.Timeout()));

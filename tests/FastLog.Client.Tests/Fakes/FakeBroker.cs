@@ -16,7 +16,7 @@ internal sealed partial class FakeBroker : IRequestProcessor, IAsyncDisposable
     private readonly List<(PendingResponse Response, FetchRequest Request, RequestHeader Header)> _waiting = [];
     private readonly List<PendingResponse> _unanswered = [];
 
-    public FakeBroker(int nodeId, FakeCluster cluster, PinnedBlockPool pool)
+    public FakeBroker(int nodeId, FakeCluster cluster, BlockPool pool)
     {
         NodeId = nodeId;
         _cluster = cluster;

@@ -27,7 +27,7 @@ internal enum ProduceFault
 /// <summary>Brokers in this process that share their topics: real sockets and messages, logs in memory.</summary>
 internal sealed class FakeCluster : IAsyncDisposable
 {
-    private readonly PinnedBlockPool _pool = new();
+    private readonly BlockPool _pool = new();
     private readonly Dictionary<string, (Guid Id, FakePartition[] Partitions)> _topics = [];
     private readonly Dictionary<string, FakeGroup> _groups = [];
     private long _nextProducerId = 1000;

@@ -12,7 +12,7 @@ namespace FastLog.Cluster.Tests.Node;
 /// <summary>What a request tells of a peer that ends before it answers.</summary>
 public sealed class PeerConnectionTests : IAsyncDisposable
 {
-    private readonly PinnedBlockPool _pool = new();
+    private readonly BlockPool _pool = new();
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly ManualClock _clock = new();
     private readonly PeerConnection _peer;

@@ -168,7 +168,7 @@ public sealed class LagTests(LagTests.Node node) : IClassFixture<LagTests.Node>
         Assert.Empty(await Admin.DescribeGroupOutlooksAsync(["secret"]));
 
         await ReserveAsync(AclResourceType.Group);
-        using var pool = new PinnedBlockPool();
+        using var pool = new BlockPool();
         var endpoint = (await Admin.DescribeBrokersAsync())[0].Endpoint;
         await using var wire = await BrokerConnection.OpenAsync(
             endpoint, new() { BootstrapServers = Servers }, pool, continuesOnReadLoop: false, Wait.Timeout());

@@ -13,7 +13,7 @@ internal sealed class TestHost : IAsyncDisposable
 
     public TestProcessor Processor { get; } = new();
 
-    public PinnedBlockPool Pool { get; } = new();
+    public BlockPool Pool { get; } = new();
 
     public RecordingLogger Log { get; } = new();
 

@@ -16,7 +16,7 @@ internal sealed class Steps : IAsyncDisposable
     // What is slow is to show as a figure, not as a failure.
     private static readonly ClientOptions Patient = new() { RequestTimeoutMs = 600_000, ConnectTimeoutMs = 600_000 };
 
-    private readonly PinnedBlockPool _pool = new();
+    private readonly BlockPool _pool = new();
     private readonly ConcurrentQueue<BrokerConnection> _connections = new();
     private readonly Commentary _progress;
     private readonly MeasuredBroker _broker;

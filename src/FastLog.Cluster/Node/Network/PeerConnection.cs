@@ -8,7 +8,7 @@ namespace FastLog.Cluster.Node.Network;
 
 /// <summary>The one connection to another node for one use: opened when it is asked for, and anew when it was
 /// lost.</summary>
-internal sealed class PeerConnection(NodeAddress endPoint, NodeConnectionOptions options, PinnedBlockPool pool)
+internal sealed class PeerConnection(NodeAddress endPoint, NodeConnectionOptions options, BlockPool pool)
     : IAsyncDisposable
 {
     // A host that lives refuses at once; one that does not must not hold up who asks others then.

@@ -11,7 +11,7 @@ namespace FastLog.Cluster.Node.Network;
 /// <param name="listenerName">The listener that this node uses, where several are named.</param>
 /// <param name="options">Times.</param>
 /// <param name="pool">Where bytes live.</param>
-internal sealed class PeerConnections(string? listenerName, NodeConnectionOptions options, PinnedBlockPool pool)
+internal sealed class PeerConnections(string? listenerName, NodeConnectionOptions options, BlockPool pool)
     : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<NodeAddress, PeerConnection> _connections = new();

@@ -19,7 +19,7 @@ namespace FastLog.Cluster.Node.Network;
 /// <summary>Reaches the other nodes over TCP.</summary>
 internal sealed class SocketNetwork : INodeNetwork
 {
-    private readonly PinnedBlockPool _pool;
+    private readonly BlockPool _pool;
     private readonly PeerConnections _forQuorum;
     private readonly PeerConnections _forController;
     private readonly PeerConnections _forHeartbeats;
@@ -34,7 +34,7 @@ internal sealed class SocketNetwork : INodeNetwork
 
     public SocketNetwork(BrokerConfig config, ILogger logger)
     {
-        _pool = new PinnedBlockPool(config.PooledBytesMax);
+        _pool = new BlockPool(config.PooledBytesMax);
         _connectTimeoutMs = config.Quorum.RequestTimeoutMs;
         var options = new NodeConnectionOptions
         {

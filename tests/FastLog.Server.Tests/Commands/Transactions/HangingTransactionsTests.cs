@@ -89,7 +89,7 @@ public sealed class HangingTransactionsTests : IAsyncLifetime
         var data = topic.PartitionData.Add();
         data.Index = partition;
         data.Records = new RecordsField(batch.Build());
-        using var pool = new PinnedBlockPool();
+        using var pool = new BlockPool();
         await using var connection = await BrokerConnection.OpenAsync(
             BrokerEndpoint.ParseList(Options().BootstrapServers)[0],
             Options(),

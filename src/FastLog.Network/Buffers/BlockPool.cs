@@ -3,15 +3,15 @@ using System.Buffers;
 namespace FastLog.Network;
 
 /// <summary>
-/// Blocks of pinned memory in a few sizes, kept for reuse up to a bound.
+/// Blocks of memory in a few sizes, kept for reuse up to a bound.
 /// </summary>
 /// <remarks>
-/// The arrays live on the pinned object heap, so that a socket or a vectored write takes their address without
-/// pinning and the garbage collector never has to move around them. A block is handed out with one owner and may get
-/// more (<see cref="PinnedBlock.Retain"/>); it returns to the pool with its last owner. Any thread may rent and
-/// release. Blocks above <see cref="LargestPooledBytes"/> are made to measure and not kept.
+/// A block is handed out with one owner and may get more (<see cref="PooledBlock.Retain"/>); it returns to the pool
+/// with its last owner. Any thread may rent and release. Blocks above <see cref="LargestPooledBytes"/> are made to
+/// measure and not kept. The arrays are not pinned: when the sizes in use change, the collector must be able to close
+/// the gaps between them, or a small heap fills up with gaps.
 /// </remarks>
-public sealed class PinnedBlockPool : MemoryPool<byte>
+public sealed class BlockPool : MemoryPool<byte>
 {
     /// <summary>What a connection holds while it waits for a request.</summary>
     public const int SmallBytes = 4 * 1024;
@@ -41,7 +41,7 @@ public sealed class PinnedBlockPool : MemoryPool<byte>
 
     /// <summary>Makes a pool.</summary>
     /// <param name="cacheBytesMax">How many bytes of released blocks are kept for reuse, at most.</param>
-    public PinnedBlockPool(long cacheBytesMax = 64L * 1024 * 1024)
+    public BlockPool(long cacheBytesMax = 64L * 1024 * 1024)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(cacheBytesMax);
         _cacheBytesMax = cacheBytesMax;
@@ -65,17 +65,17 @@ public sealed class PinnedBlockPool : MemoryPool<byte>
         RentBlock(minBufferSize < 0 ? SmallBytes : minBufferSize);
 
     /// <summary>A block of at least <paramref name="minBytes"/> bytes, with one owner.</summary>
-    public PinnedBlock RentBlock(int minBytes)
+    public PooledBlock RentBlock(int minBytes)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(minBytes);
         int index = ClassOf(minBytes);
-        PinnedBlock? block = null;
+        PooledBlock? block = null;
         if (index < ClassBytes.Length && _classes[index].TryPop(out block))
         {
             Interlocked.Add(ref _cachedBytes, -block.Capacity);
         }
 
-        block ??= new PinnedBlock(this, index, index < ClassBytes.Length ? ClassBytes[index] : minBytes);
+        block ??= new PooledBlock(this, index, index < ClassBytes.Length ? ClassBytes[index] : minBytes);
         block.TakeFirstOwner();
         Interlocked.Increment(ref _outstanding);
         Interlocked.Add(ref _outstandingBytes, block.Capacity);
@@ -85,7 +85,7 @@ public sealed class PinnedBlockPool : MemoryPool<byte>
     /// <summary>The pooled size that holds <paramref name="minBytes"/>; the largest one for anything beyond.</summary>
     internal static int RoundUp(int minBytes) => ClassBytes[Math.Min(ClassOf(minBytes), ClassBytes.Length - 1)];
 
-    internal void Return(PinnedBlock block)
+    internal void Return(PooledBlock block)
     {
         Interlocked.Decrement(ref _outstanding);
         Interlocked.Add(ref _outstandingBytes, -block.Capacity);
@@ -127,7 +127,7 @@ public sealed class PinnedBlockPool : MemoryPool<byte>
         _disposed = true;
         foreach (BlockStack stack in _classes)
         {
-            while (stack.TryPop(out PinnedBlock? block))
+            while (stack.TryPop(out PooledBlock? block))
             {
                 Interlocked.Add(ref _cachedBytes, -block.Capacity);
             }

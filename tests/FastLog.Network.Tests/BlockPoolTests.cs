@@ -1,6 +1,6 @@
 namespace FastLog.Network.Tests;
 
-public sealed class PinnedBlockPoolTests
+public sealed class BlockPoolTests
 {
     [Theory]
     [InlineData(0, 1024)]
@@ -12,8 +12,8 @@ public sealed class PinnedBlockPoolTests
     [InlineData((1 << 20) + 1, (1 << 20) + 1)]
     public void A_block_has_the_next_size_up(int wanted, int capacity)
     {
-        using var pool = new PinnedBlockPool();
-        using PinnedBlock block = pool.RentBlock(wanted);
+        using var pool = new BlockPool();
+        using PooledBlock block = pool.RentBlock(wanted);
         Assert.Equal(capacity, block.Capacity);
         Assert.Equal(1, pool.Outstanding);
         Assert.Equal(capacity, pool.OutstandingBytes);
@@ -22,11 +22,11 @@ public sealed class PinnedBlockPoolTests
     [Fact]
     public void A_released_block_is_rented_again()
     {
-        using var pool = new PinnedBlockPool();
-        PinnedBlock first = pool.RentBlock(5000);
+        using var pool = new BlockPool();
+        PooledBlock first = pool.RentBlock(5000);
         first.Dispose();
         Assert.Equal(16 * 1024, pool.CachedBytes);
-        using PinnedBlock second = pool.RentBlock(6000);
+        using PooledBlock second = pool.RentBlock(6000);
         Assert.Same(first, second);
         Assert.Equal(0, pool.CachedBytes);
     }
@@ -34,9 +34,9 @@ public sealed class PinnedBlockPoolTests
     [Fact]
     public void No_more_is_kept_than_the_bound_says()
     {
-        using var pool = new PinnedBlockPool(cacheBytesMax: 100_000);
-        PinnedBlock[] blocks = [.. Enumerable.Range(0, 10).Select(_ => pool.RentBlock(65536))];
-        foreach (PinnedBlock block in blocks)
+        using var pool = new BlockPool(cacheBytesMax: 100_000);
+        PooledBlock[] blocks = [.. Enumerable.Range(0, 10).Select(_ => pool.RentBlock(65536))];
+        foreach (PooledBlock block in blocks)
         {
             block.Dispose();
         }
@@ -48,8 +48,8 @@ public sealed class PinnedBlockPoolTests
     [Fact]
     public void A_block_returns_with_its_last_owner_and_not_after()
     {
-        using var pool = new PinnedBlockPool();
-        PinnedBlock block = pool.RentBlock(10);
+        using var pool = new BlockPool();
+        PooledBlock block = pool.RentBlock(10);
         block.Retain();
         block.Dispose();
         Assert.Equal(1, pool.Outstanding);
@@ -61,12 +61,12 @@ public sealed class PinnedBlockPoolTests
     [Fact]
     public void Threads_never_get_the_same_block()
     {
-        using var pool = new PinnedBlockPool(cacheBytesMax: 1 << 20);
+        using var pool = new BlockPool(cacheBytesMax: 1 << 20);
         Parallel.For(0, 4, worker =>
         {
             for (int i = 0; i < 5_000; i++)
             {
-                using PinnedBlock block = pool.RentBlock(1000);
+                using PooledBlock block = pool.RentBlock(1000);
                 block.Memory.Span[0] = (byte)worker;
                 Assert.Equal(worker, block.Memory.Span[0]);
             }

@@ -4,20 +4,20 @@ using FastLog.Records;
 namespace FastLog.Network;
 
 /// <summary>
-/// One block of a <see cref="PinnedBlockPool"/>: pinned bytes with a count of owners.
+/// One block of a <see cref="BlockPool"/>: bytes with a count of owners.
 /// </summary>
 /// <remarks>Each owner calls <see cref="Dispose"/> once; the block may be rented again right after the last one did.
 /// </remarks>
-public sealed class PinnedBlock : IMemoryOwner<byte>
+public sealed class PooledBlock : IMemoryOwner<byte>
 {
-    private readonly PinnedBlockPool _pool;
+    private readonly BlockPool _pool;
     private int _owners;
 
-    internal PinnedBlock(PinnedBlockPool pool, int classIndex, int sizeBytes)
+    internal PooledBlock(BlockPool pool, int classIndex, int sizeBytes)
     {
         _pool = pool;
         ClassIndex = classIndex;
-        Array = GC.AllocateUninitializedArray<byte>(sizeBytes, pinned: true);
+        Array = GC.AllocateUninitializedArray<byte>(sizeBytes);
     }
 
     /// <summary>The bytes; what an earlier renter left in them is still there.</summary>
@@ -33,7 +33,7 @@ public sealed class PinnedBlock : IMemoryOwner<byte>
 
     internal int ClassIndex { get; }
 
-    internal PinnedBlock? NextFree { get; set; }
+    internal PooledBlock? NextFree { get; set; }
 
     /// <summary>Whether it has been free since its pool last looked.</summary>
     internal bool IsUnused { get; set; }
