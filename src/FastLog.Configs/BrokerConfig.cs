@@ -163,6 +163,9 @@ public sealed partial record BrokerConfig
     /// <summary><c>log.append.buffer.bytes</c>.</summary>
     public required int AppendBufferBytes { get; init; }
 
+    /// <summary><c>log.append.history.bytes</c>.</summary>
+    public required long AppendHistoryBytes { get; init; }
+
     /// <summary><c>log.direct.write.enable</c>.</summary>
     public required bool IsDirectWriteEnabled { get; init; }
 

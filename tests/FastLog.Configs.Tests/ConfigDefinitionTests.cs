@@ -74,6 +74,7 @@ public sealed class ConfigDefinitionTests
             "iceberg.writer.enable",
             "java.security.auth.login.config",
             "log.append.buffer.bytes",
+            "log.append.history.bytes",
             "log.cache.tail.bytes",
             "log.cleaner.replica.wait.max.ms",
             "log.direct.write.enable",

@@ -81,6 +81,11 @@ internal sealed class ColdRead(ColdReads owner) : IDiskWork
         {
             var backlog = Kind == DiskClass.Replica ? BacklogKind.Followers : BacklogKind.Consumers;
             _load = _isLoaded ? null : Query.FindLoad(backlog);
+            if (_load is not null && backlog == BacklogKind.Consumers && owner.IsHeldBack)
+            {
+                Query.Partition.Log.Late.NoteHeldBack(Query.Offset);
+            }
+
             _records = _load is null ? Query.ReadFromDisk(owner.SendsFromFiles) : _records;
         }
         catch (Exception failure)

@@ -23,11 +23,17 @@ public sealed class ColdReads(TimerWheel wheel, Func<bool> isClosed) : TimedOper
     private const int KeptMsMax = 5_000;
     private const int LookMs = 50;
 
+    // About so long a connection remembers how it has spent its time.
+    private const int BalanceMsMax = 5_000;
+
     private readonly Lock _lock = new();
     private readonly List<ColdRead> _reads = [];
     private ColdRead? _spare;
     private Action? _wake;
     private long? _firstAskedMs;
+
+    // By how much the time with a read at a disk exceeds the time without one, up to the last change.
+    private (long Ms, long AtMs) _balance = (0, wheel.ElapsedMs());
     private bool _hasNews;
     private bool _isScheduled;
 
@@ -39,6 +45,10 @@ public sealed class ColdReads(TimerWheel wheel, Func<bool> isClosed) : TimedOper
 
     /// <summary>The partition whose turn it is, because the last pass had no time for it; null for none.</summary>
     public FetchTarget? NextInTurn { get; set; }
+
+    /// <summary>Whether the connection has lately spent most of its time waiting for a disk. Otherwise its client is
+    /// slow by itself.</summary>
+    internal bool IsHeldBack => Volatile.Read(ref _balance.Ms) > 0;
 
     internal override bool EndsWithBroker => true;
 
@@ -176,6 +186,7 @@ public sealed class ColdReads(TimerWheel wheel, Func<bool> isClosed) : TimedOper
                 return ReadState.Deferred;
             }
 
+            UpdateBalance();
             (begun, _spare) = (_spare ?? new ColdRead(this), null);
             begun.Prepare(query, kind, wheel.ElapsedMs());
             _firstAskedMs ??= begun.SinceMs;
@@ -192,6 +203,7 @@ public sealed class ColdReads(TimerWheel wheel, Func<bool> isClosed) : TimedOper
     {
         lock (_lock)
         {
+            UpdateBalance();
             var isLate = read.State != ReadState.Awaited;
             (read.State, read.SinceMs) = (isLate ? ReadState.DoneLate : ReadState.Done, wheel.ElapsedMs());
             _hasNews |= isLate;
@@ -228,6 +240,12 @@ public sealed class ColdReads(TimerWheel wheel, Func<bool> isClosed) : TimedOper
             default:
                 return false;
         }
+    }
+
+    private void UpdateBalance()
+    {
+        var (nowMs, sign) = (wheel.ElapsedMs(), _reads.Exists(static read => !read.IsDone) ? 1 : -1);
+        _balance = (Math.Clamp(_balance.Ms + (sign * (nowMs - _balance.AtMs)), -BalanceMsMax, BalanceMsMax), nowMs);
     }
 
     private void Drop(ColdRead read)

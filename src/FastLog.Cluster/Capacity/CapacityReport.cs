@@ -66,8 +66,16 @@ public sealed record CapacityReport(double Seconds, string Summary)
             DiskPeaks = [.. disks.Select(disk => disk.Peak).OfType<DiskTraffic>()],
         };
         var unknown = disks.Select(disk => disk.Whole).Append(cores).FirstOrDefault(one => one.Load is null);
-        return report.Conclude(unknown) with { Advice = [.. report.Advise(unknown)] };
+        var concluded = report.Conclude(unknown);
+        return concluded with { Summary = concluded.Summary + HistoryIn(window), Advice = [.. report.Advise(unknown)] };
     }
+
+    // The directory with the least decides how long a consumer can pause without needing a disk.
+    private static string HistoryIn(CapacityWindow window) =>
+        window.After.Directories.Values.Select(one => one.Load.HistorySeconds).Where(seconds => seconds > 0)
+            .DefaultIfEmpty().Min() is > 0 and var least
+            ? Invariant($" Its memory holds the last {least} s of the busy partitions, beside the page cache.")
+            : "";
 
     private CapacityReport Conclude(Resource? unknown)
     {

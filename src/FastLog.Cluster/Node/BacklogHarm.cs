@@ -8,12 +8,13 @@ namespace FastLog.Cluster.Node;
 /// </summary>
 internal readonly record struct BacklogHarm
 {
+    /// <summary>A disk that fills or a record that is lost within this time leaves an operator no time to act.
+    /// </summary>
+    public const double HorizonSeconds = 3600;
+
     /// <summary>Work falls due in steps, such as whole segments, so the verdict outlasts the gaps between them.
     /// </summary>
     private const int HeldLooksCount = 30;
-
-    /// <summary>A disk that fills within this time may be full before an operator can act.</summary>
-    private const double HorizonSeconds = 3600;
 
     /// <summary>A burst says little about the next hour, so growth is projected only so many times its duration.
     /// </summary>
@@ -36,11 +37,17 @@ internal readonly record struct BacklogHarm
     /// <param name="space">That of its disk; null while it is unknown.</param>
     public BacklogHarm After(in Backlog backlog, bool isAtBound, DiskSpace? space)
     {
+        // A consumer gets what keeps it ahead of retention and no more, so its verdict does not last.
+        if (backlog.Kind == BacklogKind.Consumers)
+        {
+            return new BacklogHarm { LooksLeft = isAtBound && backlog.SizeInBytes > 0 ? 1 : 0 };
+        }
+
         var threat = space is { } known ? ThreatAfter(backlog, known.UsableBytes) : default;
         var hasCause = backlog.SizeInBytes > 0 && backlog.Kind switch
         {
             BacklogKind.Replicas or BacklogKind.Followers => true,
-            BacklogKind.Consumers or BacklogKind.Scrubbing => false,
+            BacklogKind.Scrubbing => false,
             _ => isAtBound || threat.Growth > 0 || TakesScarceSpace(backlog.SizeInBytes, space),
         };
         return new BacklogHarm { Threat = threat, LooksLeft = hasCause ? HeldLooksCount : Math.Max(0, LooksLeft - 1) };

@@ -18,11 +18,13 @@ public sealed class NodeBacklogs(
         {
             var (disk, device) = (directory.Disk, directory.Disk.Device);
             var (ofReplicas, ofFollowers, ofConsumers) = (0L, 0L, 0L);
+            var isLossNear = false;
             foreach (var replica in replicas.Replicas.Where(replica => replica.Log.Disk == disk))
             {
                 ofReplicas += replica.Following?.BacklogBytes ?? 0;
                 ofFollowers += replica.Log.Late.BacklogBytesOf(BacklogKind.Followers);
                 ofConsumers += replica.Log.Late.BacklogBytesOf(BacklogKind.Consumers);
+                isLossNear |= MeasureSecondsToLoss(replica) < BacklogHarm.HorizonSeconds;
             }
 
             var (uploads, dirty) = (tiering?.BacklogOn(disk) ?? default, cleaner.BacklogIn(directory));
@@ -31,11 +33,16 @@ public sealed class NodeBacklogs(
             Note(directory, BacklogKind.Uploads, uploads.SizeInBytes, uploads.IsAtBound);
             Note(directory, BacklogKind.Compaction, dirty.SizeInBytes, dirty.IsOverdue, dirty.MovedPerByte);
             Note(directory, BacklogKind.Retention, directory.Space.OverdueBytes);
-            Note(directory, BacklogKind.Consumers, ofConsumers);
+            Note(directory, BacklogKind.Consumers, ofConsumers, isLossNear);
             Note(directory, BacklogKind.Scrubbing, sizeInBytes: 0);
             device.Advance();
         }
     }
+
+    // The topic's retention counts, and not that of the log, because records that leave for the store are not lost.
+    private static double MeasureSecondsToLoss(Replica replica) => replica.Settings is { IsDeleted: true } topic
+        ? replica.Log.Late.MeasureSecondsToLoss(topic.RetentionMs, topic.RetentionBytes)
+        : double.PositiveInfinity;
 
     private void Note(
         LogDirectory directory, BacklogKind kind, long sizeInBytes, bool isAtBound = false, double movedPerByte = 1)

@@ -1,6 +1,7 @@
 using FastLog.Cluster.Node;
 using FastLog.Configs;
 using FastLog.Platform;
+using FastLog.Platform.Kernel;
 using FastLog.Replication.Partitions;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
@@ -39,10 +40,12 @@ public sealed class NodeMaintenance(
         InMemory(ShortPeriodMs, () => ConfigureDisks(config()));
         InMemory(ShortPeriodMs, () => Backlogs?.Measure());
         InMemory(ShortPeriodMs, FlushOverdue);
+        InMemory(ShortPeriodMs, HoldHistory);
         InMemory(ShortPeriodMs, replicas.RetryIncomplete);
         InMemory(ShortPeriodMs, replicas.GiveUpDamaged);
         InMemory(given.ProducerIdExpirationCheckIntervalMs, () => ExpireProducers(config().ProducerIdExpirationMs));
         OnDisks(ShortPeriodMs, directory => directory.WriteBehind(), kind: DiskClass.WriteOut);
+        OnDisks(ShortPeriodMs, directory => directory.GrowHistory());
         OnDisks(ShortPeriodMs, LookAtSpace);
         OnDisks(ShortPeriodMs, LookAtSegments);
         OnDisks(given.RecoveryPointCheckpointIntervalMs, directory => directory.CheckpointRecoveryPoints());
@@ -72,6 +75,15 @@ public sealed class NodeMaintenance(
     {
         work.Run();
         work.Finish();
+    }
+
+    private void HoldHistory()
+    {
+        var spareBytes = new Lazy<long>(() => SpareMemory.ReadBytes(KernelFiles.Real) / directories.Count);
+        foreach (var directory in directories)
+        {
+            directory.HoldHistory(() => spareBytes.Value);
+        }
     }
 
     // Health, metrics and balancing read the last measurement, so that they never wait for a disk.

@@ -75,6 +75,10 @@ internal static class LogKeys
             "FastLog's own: the most memory in each log directory for the newest records of busy partitions, which "
             + "are read from there and written in large pieces; 0 writes each append at once. The default "
             + "follows the machine, and all directories share 1/32 of its memory at most.").Used(),
+        LongKey("log.append.history.bytes", "0", Between(0, 1L << 40), Low, ReadOnly,
+            "FastLog's own: further memory in each log directory for recent records that have bypassed the page cache, "
+            + "so that a consumer that pauses needs no disk. The kernel takes it back when memory is short. Unless "
+            + "log.append.buffer.bytes is set, the directories share half of a memory of 1 GiB or more.").Used(),
         BooleanKey("log.direct.write.enable", "true", Low, ReadOnly,
             "FastLog's own: whether a busy partition is written past the page cache on a follower, at high "
             + "rates or near the disk's limit. That saves CPU and IOPS, and a consumer that starts later reads from "

@@ -16,6 +16,15 @@ public sealed class CgroupLimits(KernelFiles files)
         .Where(cores => cores > 0)
         .Min(cores => (double?)cores);
 
+    /// <summary>Each limit on the memory of the process, and what is left of it. Page cache counts as used.</summary>
+    public IEnumerable<(double LimitBytes, double FreeBytes)> ReadMemory() =>
+        from paths in FoldersOf(Unified).Select(at => (Limit: at + "/memory.max", Used: at + "/memory.current"))
+            .Concat(FoldersOf("memory").Select(at =>
+                (Limit: at + "/memory.limit_in_bytes", Used: at + "/memory.usage_in_bytes")))
+        let limitBytes = Number(files.Text(paths.Limit))
+        where limitBytes > 0
+        select (limitBytes, limitBytes - Number(files.Text(paths.Used)));
+
     /// <summary>What the process may write in a second to the device with this "major:minor".</summary>
     public (double Bytes, double Requests) ReadWriteLimit(string device) =>
         (Least(device, "bps"), Least(device, "iops"));

@@ -26,8 +26,8 @@ public readonly record struct Backlog(BacklogKind Kind)
     public bool WaitsForDisk => BusyShare >= 0.5;
 
     /// <summary>
-    /// Whether a replica is missing, or the backlog would otherwise fill the disk or break a configured bound. Only
-    /// such a backlog may cost producers their rate.
+    /// Whether a replica is missing, or the backlog would otherwise fill the disk, break a configured bound or cost a
+    /// consumer its records. Only such a backlog may cost producers their rate.
     /// </summary>
     public bool IsHarmNear { get; init; }
 

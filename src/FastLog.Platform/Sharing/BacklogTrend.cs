@@ -55,7 +55,7 @@ internal sealed class BacklogTrend(BacklogKind kind)
         var next = Current with
         {
             SizeInBytes = sizeInBytes,
-            IsHarmNear = isHarmNear && Current.IsProtective,
+            IsHarmNear = isHarmNear,
             GrowingSeconds = _spell.Seconds,
             LastingGrowth = _spell.BytesPerSecond,
             BusyShare = Math.Min(1, (busySeconds - _last.BusySeconds) / passed),

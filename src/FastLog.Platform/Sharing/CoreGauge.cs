@@ -14,7 +14,8 @@ public sealed class CoreGauge
     private double? _quotaCores;
 
     /// <summary>Whether the cores that the process may run on, or its quota, were full since the last call.</summary>
-    public bool WereFull()
+    /// <param name="fullShare">From which share of their time on they count as full.</param>
+    public bool WereFull(double fullShare = CoreTicks.FullShare)
     {
         if (!NodeEnvironment.Current.HasThreads)
         {
@@ -28,6 +29,6 @@ public sealed class CoreGauge
         // .NET rounds a container's quota up.
         _quotaCores ??= Math.Min(new CgroupLimits(files).ReadCores() ?? double.MaxValue, Environment.ProcessorCount);
         var allowed = time.GetElapsedTime(process.Timestamp, _process.Timestamp) * _quotaCores.Value;
-        return _cores.WereScarceSince(cores) || _process.Used - process.Used > CoreTicks.FullShare * allowed;
+        return _cores.WereScarceSince(cores, fullShare) || _process.Used - process.Used > fullShare * allowed;
     }
 }

@@ -48,7 +48,7 @@ public readonly record struct CoreTicks(long Total, long Busy, long Stolen)
     }
 
     /// <summary>Whether threads had to wait for a core. On a crowded host they do although cores look idle.</summary>
-    public bool WereScarceSince(CoreTicks before) =>
-        Busy - before.Busy > FullShare * (Total - before.Total)
+    public bool WereScarceSince(CoreTicks before, double fullShare = FullShare) =>
+        Busy - before.Busy > fullShare * (Total - before.Total)
         || Stolen - before.Stolen > StolenShareMax * (Total - before.Total);
 }

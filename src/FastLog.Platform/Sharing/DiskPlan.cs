@@ -67,6 +67,9 @@ public readonly record struct DiskPlan
     /// <summary>The part of the limit that background work leaves to commits.</summary>
     public DiskLimit ForCommits { get; private init; }
 
+    /// <summary>Whether the second request that a commit through the page cache takes would be missed.</summary>
+    public bool AreRequestsScarce { get; private init; }
+
     /// <summary>Logs with these readers or later ones are written through the page cache, all others directly.
     /// </summary>
     public Readers CachedFrom { get; private init; }
@@ -136,8 +139,9 @@ public readonly record struct DiskPlan
             HasWholeRounds = areSyncsDear && !hasNeighbours,
             LateSeconds = Math.Max(shortSeconds, LateLatencies * load.LatencySeconds) + (2 * takenSeconds),
             ForCommits = needs.LeftByBackground,
+            AreRequestsScarce = areRequestsScarce,
             CachedFrom = areRequestsScarce ? ChooseCached(needs, backlogs, settings)
-                : isRateHigh ? Readers.Expected : Readers.None,
+                : isRateHigh ? Readers.Late : Readers.AtTail,
             IsRateHigh = isRateHigh,
             WriteOutBytes = ChooseWriteOut(rate, usable, load, takenSeconds),
             Turns = new TurnPlan(usable with { Bytes = rate }, load, busyCount, roundSeconds, settings.LatencyMsMax),

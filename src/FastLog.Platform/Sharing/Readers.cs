@@ -6,15 +6,8 @@ public enum Readers
     /// <summary>The readers are at another replica, so a copy in the page cache would serve nobody.</summary>
     Elsewhere = -1,
 
-    /// <summary>Nobody has read the log lately.</summary>
-    None,
-
-    /// <summary>All readers keep up, so the tail cache serves them.</summary>
+    /// <summary>No reader is behind. The tail cache serves those that keep up or pause.</summary>
     AtTail,
-
-    /// <summary>A late consumer may yet appear, or the late reader is further behind than the page cache reaches.
-    /// </summary>
-    Expected,
 
     /// <summary>A reader has come too late for the tail cache.</summary>
     Late,

@@ -36,6 +36,9 @@ public sealed record DirectoryLoad
     /// <inheritdoc cref="KnownDiskLimit.ContradictsSettings"/>
     public bool ContradictsSettings { get; init; }
 
+    /// <inheritdoc cref="Gathering.TailCache.HistorySeconds"/>
+    public long HistorySeconds { get; init; }
+
     internal static DirectoryLoad Read(GroupCommitFlusher flusher, DiskDevice device, KnownDiskLimit limit)
     {
         var commits = device.CommitLoad;

@@ -1,4 +1,5 @@
 using FastLog.Platform;
+using FastLog.Platform.Sharing;
 using FastLog.Storage.Flushing;
 using Microsoft.Extensions.Logging;
 
@@ -7,7 +8,13 @@ namespace FastLog.Storage;
 /// <content>What the directory does for its logs: syncing, checkpoints, failure, and the end.</content>
 public sealed partial class LogDirectory
 {
+    // History grows with less than a core, and not at a peak of the load that the cores set, which would notice that.
+    private const int GrowthMsMax = 750;
+    private const double GrowthCoresShareMax = 0.6;
+
     private const int SyncAllLogsMin = 16;
+
+    private readonly CoreGauge _historyCores = new();
 
     /// <summary>
     /// Writes recovery-point-offset-checkpoint (and the epoch tables it relies on) and the producer snapshots that are
@@ -50,6 +57,34 @@ public sealed partial class LogDirectory
         _resources.TailCache?.Tick();
         _journal?.Summarize();
     });
+
+    /// <summary>Says how much memory for recent records need not be offered to the kernel. For the broker's
+    /// scheduler, once a second. It never waits for the disk.</summary>
+    public void HoldHistory(Func<long> readSpareBytes)
+    {
+        if (_resources.TailCache?.History is { } history)
+        {
+            history.HoldUpTo(history.UsedBytes > 0 ? readSpareBytes() : 0);
+        }
+    }
+
+    /// <summary>Lets the memory for recent records grow, with CPU time that nothing else needs. For the broker's
+    /// scheduler, once a second.</summary>
+    public void GrowHistory()
+    {
+        if (_resources.TailCache?.History is not { WantsToGrow: true } history
+            || (_historyCores.WereFull(GrowthCoresShareMax) && !Disk.Device.AreRequestsScarce))
+        {
+            return;
+        }
+
+        var time = NodeEnvironment.Current.Time;
+        var (since, hasGrown) = (time.GetTimestamp(), true);
+        while (hasGrown && time.GetElapsedTime(since).TotalMilliseconds < GrowthMsMax)
+        {
+            hasGrown = history.TryGrow();
+        }
+    }
 
     /// <summary>
     /// No commit begins before <see cref="ReleaseCommits"/>, and then one for all. All writers wait meanwhile;

@@ -153,6 +153,9 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     /// <summary>Memory that the tail cache takes; see <see cref="LogDirectoryOptions.AppendBufferBytes"/>.</summary>
     public long AppendBufferUsedBytes => _resources.TailCache?.UsedBytes ?? 0;
 
+    /// <inheritdoc cref="Gathering.TailCache.HistorySeconds"/>
+    public long HistorySeconds => _resources.TailCache?.HistorySeconds ?? 0;
+
     /// <summary>How full the disk is.</summary>
     public DirectorySpace Space => _resources.Space;
 
@@ -170,7 +173,8 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     public string? JournalFolder { get; private set; }
 
     /// <summary>Takes a snapshot, without waiting for the disk.</summary>
-    public DirectoryLoad ReadLoad() => DirectoryLoad.Read(_flusher, Disk.Device, DiskLimit);
+    public DirectoryLoad ReadLoad() =>
+        DirectoryLoad.Read(_flusher, Disk.Device, DiskLimit) with { HistorySeconds = HistorySeconds };
 
     /// <summary>Takes what the settings say of the disk, without waiting for it.</summary>
     public void ConfigureDisk(DiskLimit limit, int latencyMsMax)

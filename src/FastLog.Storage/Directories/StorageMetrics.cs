@@ -102,6 +102,16 @@ public static class StorageMetrics
             "By",
             "Bytes of all segments in the directory.");
         meter.CreateObservableGauge(
+            "fastlog.log.directory.cache",
+            () => PerDirectory(directories, directory => directory.AppendBufferUsedBytes),
+            "By",
+            "The recent records that the broker's own memory holds, beside the page cache.");
+        meter.CreateObservableGauge(
+            "fastlog.log.directory.cache.history",
+            () => PerDirectory(directories, directory => directory.HistorySeconds),
+            "s",
+            "How long ago the oldest of those records were written.");
+        meter.CreateObservableGauge(
             "fastlog.log.directory.segments",
             () => PerDirectory(directories, directory => directory.Logs.Sum(log => (long)log.SegmentCount)),
             null,

@@ -19,6 +19,7 @@ internal static unsafe partial class Libc
     public const int Shared = 1;
     public const nint MapFailed = -1;
     public const int NotNeeded = 4;
+    public const int Free = 8;
     public const int HugePages = 14;
     public const uint StartWriting = 2;
     public const uint WaitForWrites = 4;

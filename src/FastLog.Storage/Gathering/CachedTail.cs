@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using FastLog.Records;
-using Chunk = FastLog.Storage.Gathering.TailCache.Chunk;
 
 namespace FastLog.Storage.Gathering;
 
@@ -16,6 +15,15 @@ public sealed class CachedTail(TailCache cache)
 
     private readonly Lock _lock = new();
     private readonly List<Chunk> _chunks = [];
+
+    // The chunks before it were given back. They leave the list in bulk, because a long history has thousands.
+    private int _first;
+
+    // The chunks from here on are open.
+    private int _sealedEnd;
+
+    // From the start of this range on, all chunks are of the history. Its end is that of the last append that asked so.
+    private (long Start, long End) _history;
     private long _start;
     private long _writtenEnd;
     private long _end;
@@ -49,14 +57,22 @@ public sealed class CachedTail(TailCache cache)
     /// <summary>Where the bytes end that were here and are gone.</summary>
     public long EvictedEnd => Volatile.Read(ref _evictedEnd);
 
+    // Chunks leave in their order, so all that follow history must stay as long.
+    private bool HasHistory => _history.End > _start;
+
     /// <summary>Copies bytes to the file's end; false when the cache has no room for them.</summary>
-    public bool TryAdd(long position, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload)
+    /// <param name="position">The file's end.</param>
+    /// <param name="head">The first of the bytes.</param>
+    /// <param name="payload">The others.</param>
+    /// <param name="isHistory">Whether they will bypass the page cache, and are to stay while there is room.</param>
+    public bool TryAdd(
+        long position, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload, bool isHistory = false)
     {
         var end = position + head.Length + payload.Length;
         Chunk? chunk;
-        while ((chunk = TryCover(position, end)) is null)
+        while ((chunk = TryCover(position, end, isHistory, out var lack)) is null)
         {
-            if (!cache.TryEvict())
+            if (!(lack.Ring?.TryAdvance(lack.Count) ?? cache.TryEvict()))
             {
                 return false;
             }
@@ -106,15 +122,22 @@ public sealed class CachedTail(TailCache cache)
             // Appends need the lock, so the copy runs without it. It counts only if no chunk was given back meanwhile.
             var copy = destination.Slice(inFileBytes, (int)(end - start));
             CopyFrom(first, (int)(start % ChunkBytes), copy);
+            Interlocked.MemoryBarrier();
+            var lostEnd = FindLostEnd(first, start, end);
             lock (_lock)
             {
                 if (_start <= start && _clearsCount == clearsCount)
                 {
-                    return (inFileBytes, copy.Length);
+                    if (lostEnd == 0)
+                    {
+                        return (inFileBytes, copy.Length);
+                    }
+
+                    Evict(lostEnd);
                 }
             }
 
-            // The chunks may have held another log's bytes by then.
+            // The chunks may have held another log's bytes by then, or zeros.
             copy.Clear();
         }
     }
@@ -146,7 +169,7 @@ public sealed class CachedTail(TailCache cache)
                 return;
             }
 
-            lacking = _chunks[0].Bytes.Span.Slice((int)(position % ChunkBytes), (int)(_start - position));
+            lacking = _chunks[_first].Bytes.Span.Slice((int)(position % ChunkBytes), (int)(_start - position));
         }
 
         if (file.Read(position, lacking) < lacking.Length)
@@ -170,12 +193,13 @@ public sealed class CachedTail(TailCache cache)
         {
             var freesChunk = hasEnded || end / ChunkBytes > _writtenEnd / ChunkBytes;
             (_writtenEnd, _hasEnded) = (end, hasEnded);
-            if (!isKept)
+            if (!isKept && !HasHistory)
             {
                 Evict(end);
             }
             else if (freesChunk)
             {
+                SealBefore(hasEnded && end == _end ? _chunks.Count : IndexAt(end));
                 cache.NoteKept(this, end);
             }
         }
@@ -192,9 +216,18 @@ public sealed class CachedTail(TailCache cache)
             }
             else if (Math.Min(end, _writtenEnd) / ChunkBytes * ChunkBytes is var start && start > _start)
             {
-                GiveBack((int)((start - _chunks[0].RunningIndex) / ChunkBytes));
+                GiveBack((int)((start - _chunks[_first].RunningIndex) / ChunkBytes));
                 _evictedEnd = _start = start;
             }
+        }
+    }
+
+    /// <summary>The same, but only before the history, which its ring evicts.</summary>
+    public void EvictUnlessHistory(long end)
+    {
+        lock (_lock)
+        {
+            Evict(HasHistory ? Math.Min(end, _history.Start) : end);
         }
     }
 
@@ -204,8 +237,9 @@ public sealed class CachedTail(TailCache cache)
     {
         lock (_lock)
         {
-            GiveBack(_chunks.Count);
+            GiveBack(_chunks.Count - _first);
             _clearsCount++;
+            _history = default;
             _evictedEnd = _start = _writtenEnd = _end = Math.Min(_end, lengthMax);
         }
     }
@@ -238,15 +272,33 @@ public sealed class CachedTail(TailCache cache)
         }
     }
 
+    /// <returns>The end of the last chunk that has lost a page of the range; 0 for none.</returns>
+    private static long FindLostEnd(Chunk? chunk, long start, long end)
+    {
+        var lostEnd = 0L;
+
+        // Without the lock, the chunks may be another log's by now. The caller then drops the answer.
+        var position = start - (start % ChunkBytes);
+        for (; position < end && chunk is not null; (chunk, position) = (chunk.Following, position + ChunkBytes))
+        {
+            lostEnd = chunk.HasLost(start - position, end - position) ? position + ChunkBytes : lostEnd;
+        }
+
+        return lostEnd;
+    }
+
     // Gives the chunk in which the range starts.
-    private Chunk? TryCover(long start, long end)
+    private Chunk? TryCover(long start, long end, bool isHistory, out (HistoryRing? Ring, int Count) lack)
     {
         lock (_lock)
         {
+            ReopenLast();
             var before = _chunks.Count;
             var position = before > 0 ? _chunks[^1].RunningIndex + ChunkBytes : start - (start % ChunkBytes);
             Invariant.Check((before == 0 || start == _end) && end > start, "a tail has no gap");
-            if (end > position && !cache.TryLend((int)((end - position + ChunkBytes - 1) / ChunkBytes), _chunks))
+            var ring = isHistory || HasHistory ? cache.History : null;
+            lack = (ring, (int)((end - position + ChunkBytes - 1) / ChunkBytes));
+            if (end > position && !(ring?.TryLend(lack.Count, this, _chunks) ?? cache.TryLend(lack.Count, _chunks)))
             {
                 return null;
             }
@@ -256,25 +308,73 @@ public sealed class CachedTail(TailCache cache)
                 _start = _writtenEnd = _end = start;
             }
 
+            if (isHistory && ring is not null)
+            {
+                _history = (HasHistory ? _history.Start : position, end);
+            }
+
             for (var i = before; i < _chunks.Count; i++, position += ChunkBytes)
             {
                 _chunks[i].PlaceAt(position, i > 0 ? _chunks[i - 1] : null);
             }
 
-            _hasEnded = false;
             return ChunkAt(start);
         }
     }
 
+    // A direct write takes its first block from memory, so zeros in the last chunk would overwrite records in the file.
+    private void ReopenLast()
+    {
+        if (_chunks.Count > 0 && _sealedEnd == _chunks.Count && _end % ChunkBytes != 0)
+        {
+            var last = _chunks[--_sealedEnd];
+            if (last.IsOfHistory)
+            {
+                cache.History!.Reopen(last);
+            }
+
+            if (last.HasLost(_start - last.RunningIndex, _end - last.RunningIndex))
+            {
+                Clear();
+            }
+            else
+            {
+                last.ForgetPages();
+            }
+        }
+
+        _hasEnded = false;
+    }
+
+    private void SealBefore(int index)
+    {
+        for (; _sealedEnd < index; _sealedEnd++)
+        {
+            if (_chunks[_sealedEnd].IsOfHistory)
+            {
+                cache.History!.Seal(_chunks[_sealedEnd]);
+            }
+        }
+    }
+
     // The first chunk is that of the start.
-    private Chunk ChunkAt(long position) => _chunks[(int)((position / ChunkBytes) - (_start / ChunkBytes))];
+    private int IndexAt(long position) => _first + (int)((position / ChunkBytes) - (_start / ChunkBytes));
+
+    private Chunk ChunkAt(long position) => _chunks[IndexAt(position)];
 
     private void GiveBack(int count)
     {
         if (count > 0)
         {
-            cache.Return(CollectionsMarshal.AsSpan(_chunks)[..count]);
-            _chunks.RemoveRange(0, count);
+            cache.Return(CollectionsMarshal.AsSpan(_chunks).Slice(_first, count));
+            _first += count;
+            _sealedEnd = Math.Max(_sealedEnd, _first);
+        }
+
+        if (_first > _chunks.Count / 2)
+        {
+            _chunks.RemoveRange(0, _first);
+            (_first, _sealedEnd) = (0, _sealedEnd - _first);
         }
     }
 }

@@ -11,23 +11,15 @@ internal struct GatherRule()
     private const int BusyBytesPerMs = 4;
     private const int IdleMsMin = 5_000;
 
-    // One that returns may have a backlog, which its first reads show.
-    private const int ConsumedMsMin = 1_000;
-
     private long _appendedMs = long.MinValue / 2;
     private long _dueMs = long.MinValue;
-    private long? _consumedSinceMs = long.MinValue / 2;
     private int _closeAppendsCount;
     private Sighting _read = new();
-    private Sighting _consumer = new();
     private Sighting _miss = new();
     private Sighting _upload = new();
 
     /// <summary>For any thread.</summary>
     public void NoteRead() => _read.Note();
-
-    /// <summary>For any thread: the reader is a consumer.</summary>
-    public void NoteConsumer() => _consumer.Note();
 
     /// <summary>For any thread: a read wants bytes that have left the tail cache.</summary>
     public void NoteMiss() => _miss.Note();
@@ -36,10 +28,8 @@ internal struct GatherRule()
     public void NoteUploads() => _upload.Note();
 
     /// <summary>Counts an append; true when the log is busy.</summary>
-    public bool Gathers(long nowMs, long sizeInBytes, LogDirectoryOptions options, out Readers readers)
+    public bool Gathers(long nowMs, long sizeInBytes, LogDirectoryOptions options)
     {
-        readers = ReadersAt(nowMs, options.UnreadMsMin);
-
         // Once a log is busy, a pause does not end that: each change of the way costs a write.
         var isBusy = _closeAppendsCount >= options.BusyAppendsMin;
         if (!isBusy)
@@ -67,15 +57,13 @@ internal struct GatherRule()
 
     public readonly bool IsIdle(long nowMs) => Math.Abs(nowMs - _appendedMs) >= IdleMsMin;
 
-    private Readers ReadersAt(long nowMs, int unreadMsMin)
+    /// <summary>Who has lately read the log. For appends.</summary>
+    public (Readers Readers, bool IsRead) ReadersAt(long nowMs, int unreadMsMin)
     {
-        var (isRead, isConsumed) = (_read.AgeMs(nowMs) <= unreadMsMin, _consumer.AgeMs(nowMs) <= IdleMsMin);
-        _consumedSinceMs = isRead && !isConsumed ? null : _consumedSinceMs ?? nowMs;
-        return _upload.AgeMs(nowMs) <= IdleMsMin ? Readers.BackgroundTask
+        var readers = _upload.AgeMs(nowMs) <= IdleMsMin ? Readers.BackgroundTask
             : _miss.AgeMs(nowMs) <= unreadMsMin ? Readers.Late
-            : !isRead ? Readers.None
-            : nowMs - _consumedSinceMs >= ConsumedMsMin ? Readers.AtTail
-            : Readers.Expected;
+            : Readers.AtTail;
+        return (readers, _read.AgeMs(nowMs) <= unreadMsMin);
     }
 
     // Readers look at no clock: the next append notes the time.

@@ -37,7 +37,6 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
     private volatile bool _wasRefusedSpace;
     private long _reservedEnd;
     private long _expectedLength;
-    private long _directStart;
     private long _directEnd;
     private long _writingEnd;
     private long _cachedBytes;
@@ -68,10 +67,6 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
     /// <summary>Behind the records lies reserved space, and perhaps the zeros of a direct write.</summary>
     public bool HasSlack => Volatile.Read(ref _reservedEnd) > 0 || _wasRefusedSpace;
 
-    /// <summary>Whether a position lies in the last run of direct writes, which bypassed the page cache.</summary>
-    public bool WasWrittenDirectly(long position) =>
-        position >= Volatile.Read(ref _directStart) && position < Volatile.Read(ref _directEnd);
-
     public int Read(long position, Span<byte> buffer)
     {
         var (inFileBytes, copiedBytes) = _gathered?.CopyTo(position, buffer) ?? (buffer.Length, 0);
@@ -86,6 +81,7 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
         in ReadOnlySequence<byte> payload,
         TailCache cache,
         Readers readers,
+        bool isRead,
         long fullBytes)
     {
         var sizeInBytes = head.Length + payload.Length;
@@ -113,8 +109,9 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
         // The zeros behind a direct write must not take the file beyond the positions of an index.
         _isDirect = cache.Options.IsDirectWriteEnabled && readers < device.CachedFrom
             && position + sizeInBytes < int.MaxValue - BlockBytes;
-        _isRead = readers > Readers.None;
-        return (_gathered ??= new CachedTail(cache)).TryAdd(position, head, payload);
+        _isRead = isRead || readers > Readers.AtTail;
+        var isHistory = _isDirect && readers != Readers.Elsewhere;
+        return (_gathered ??= new CachedTail(cache)).TryAdd(position, head, payload, isHistory);
     }
 
     /// <summary>Appends to the file itself, behind all that was gathered.</summary>
@@ -271,7 +268,7 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
     // whole extents soon, since each reservation costs requests that a device at its limit lacks.
     private long AheadBytes(long position, long writeBytes)
     {
-        var isDiskBusy = _isDirect && device.CachedFrom > Readers.None;
+        var isDiskBusy = _isDirect && device.CachedFrom > Readers.AtTail;
         var bytesMax = Math.Max(ExtentBytes, (isDiskBusy ? ReservedDirectWritesMax : ReservedWritesMax) * writeBytes);
         var bytes = Math.Clamp(isDiskBusy ? 8 * position : position / 4, ReservedWritesMin * writeBytes, bytesMax);
         return Math.Clamp(bytes, ReserveBytesMin, ReserveBytesMax);
@@ -334,7 +331,6 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
         else if (_isDirect && (end - start >= DirectBytesMin || (isForSync && start == _directEnd)))
         {
             position = start - (start % BlockBytes);
-            _directStart = start == _directEnd ? _directStart : start;
             gathered.ReachBackTo(position, file);
             bytes = gathered.Slice(position, end);
             return true;

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Numerics;
 
 namespace FastLog.Storage.Gathering;
@@ -8,7 +7,8 @@ namespace FastLog.Storage.Gathering;
 /// large append gets neighbours, which the disk takes as one piece, and memory that is never needed never becomes
 /// resident. What is written out stays for readers until it is old or appends need its place, the oldest first.
 /// <para>The cache grows only while the heap has room to spare. Otherwise it counts as full.</para>
-/// <para>Safe for threads. Lock order: a tail's lock, then this one.</para>
+/// <para>Bytes that bypass the page cache go to the <see cref="History"/> instead, if there is one.</para>
+/// <para>Safe for threads. Lock order: a tail's lock, then this one, then that of the history.</para>
 /// </summary>
 public sealed class TailCache(LogDirectoryOptions options)
 {
@@ -36,8 +36,28 @@ public sealed class TailCache(LogDirectoryOptions options)
     /// <summary>Gives memory for chunks, or none when the heap cannot spare it.</summary>
     public Func<int, Memory<byte>> Allocate { get; init; } = AllocateIfSpare;
 
+    /// <summary>Null if the options allow none, or the kernel could not take its memory back.</summary>
+    public HistoryRing? History { get; } = options.HistoryBytes > 0
+        && (options.HistorySource ?? ReclaimableMemory.TryReserve(options.AppendBufferBytes + options.HistoryBytes))
+            is { } source
+        ? new(options.AppendBufferBytes, options.HistoryBytes, source)
+        : null;
+
     /// <summary>Bytes that logs have borrowed.</summary>
-    public long UsedBytes => (long)Volatile.Read(ref _lentCount) * ChunkBytes;
+    public long UsedBytes => ((long)Volatile.Read(ref _lentCount) * ChunkBytes) + (History?.UsedBytes ?? 0);
+
+    /// <summary>The age of the oldest bytes that are kept.</summary>
+    public long HistorySeconds
+    {
+        get
+        {
+            var ofRing = History?.Seconds ?? 0;
+            lock (_lock)
+            {
+                return Math.Max(ofRing, _kept.TryPeek(out var oldest) ? _tick - oldest.Tick : 0);
+            }
+        }
+    }
 
     /// <summary>Adds so many chunks to a list, or none when there are not enough.</summary>
     public bool TryLend(int count, List<Chunk> chunks)
@@ -77,10 +97,16 @@ public sealed class TailCache(LogDirectoryOptions options)
         {
             foreach (var chunk in chunks)
             {
-                _lentBits[chunk.Number / WordBits] &= ~(1UL << (chunk.Number % WordBits));
+                if (chunk.IsOfHistory)
+                {
+                    History!.Return(chunk);
+                }
+                else
+                {
+                    _lentBits[chunk.Number / WordBits] &= ~(1UL << (chunk.Number % WordBits));
+                    _lentCount--;
+                }
             }
-
-            _lentCount -= chunks.Length;
         }
     }
 
@@ -100,6 +126,8 @@ public sealed class TailCache(LogDirectoryOptions options)
         while (TryEvict(tick - KeptTicksMax))
         {
         }
+
+        History?.Tick();
     }
 
     /// <summary>Takes the oldest kept bytes back; false when there are none. The caller holds no tail's lock.</summary>
@@ -116,7 +144,7 @@ public sealed class TailCache(LogDirectoryOptions options)
             _kept.Dequeue();
         }
 
-        oldest.Tail.Evict(oldest.End);
+        oldest.Tail.EvictUnlessHistory(oldest.End);
         return true;
     }
 
@@ -155,23 +183,5 @@ public sealed class TailCache(LogDirectoryOptions options)
         }
 
         return true;
-    }
-
-    /// <summary>A piece of the cache. While it is lent, it stands for a piece of a file.</summary>
-    public sealed class Chunk : ReadOnlySequenceSegment<byte>
-    {
-        public Chunk(int number, Memory<byte> bytes) => (Number, Bytes, Memory) = (number, bytes, bytes);
-
-        public int Number { get; }
-
-        public Memory<byte> Bytes { get; }
-
-        public Chunk? Following => (Chunk?)Next;
-
-        public void PlaceAt(long position, Chunk? before)
-        {
-            (RunningIndex, Next) = (position, null);
-            before?.Next = this;
-        }
     }
 }

@@ -20,8 +20,6 @@ public sealed class LogGathering(SegmentSet set, LogCommits commits)
 
     public void NoteRead() => _gatherRule.NoteRead();
 
-    public void NoteConsumer() => _gatherRule.NoteConsumer();
-
     public void NoteUploads() => _gatherRule.NoteUploads();
 
     public void NoteMiss() => _gatherRule.NoteMiss();
@@ -75,17 +73,17 @@ public sealed class LogGathering(SegmentSet set, LogCommits commits)
             // Gathering reserves space ahead, which must not be what the directory gave up for a full disk.
             && set.Store.Space.Reserve.IsWhole
             && set.Store.Resources.TailCache is { } cache
-            && (_gatherRule.Gathers(nowMs, head.Length + payload.Length, cache.Options, out var readers)
+            && (_gatherRule.Gathers(nowMs, head.Length + payload.Length, cache.Options)
                 // Only what is gathered can be written directly, which a device at its limit cannot wait for.
-                || (set.Store.Resources.Disk.Device.CachedFrom >= Readers.Late
-                    && payload.Length >= 2 * IFile.BlockBytes)))
+                || (set.Store.Resources.Disk.Device.AreRequestsScarce && payload.Length >= 2 * IFile.BlockBytes)))
         {
             _isGathering = true;
+            var (readers, isRead) = _gatherRule.ReadersAt(nowMs, cache.Options.UnreadMsMin);
             readers = config.IsCompacted ? Readers.BackgroundTask
-                : readers == Readers.Late && Late.IsBeyondCache(nowMs) ? Readers.Expected
-                : readers == Readers.None && commits.IsReadElsewhere ? Readers.Elsewhere
+                : readers == Readers.AtTail && !isRead && commits.IsReadElsewhere ? Readers.Elsewhere
                 : readers;
-            if (active.Appender.TryGather(head, payload, cache, readers, FullBytes(active, config.SegmentBytes)))
+            var fullBytes = FullBytes(active, config.SegmentBytes);
+            if (active.Appender.TryGather(head, payload, cache, readers, isRead, fullBytes))
             {
                 return active.SizeInBytes;
             }

@@ -59,7 +59,6 @@ internal sealed class LogReader(SegmentSet set, LogGathering gathering)
     /// <param name="atLeastOneBatch">Return the first batch even if it is larger.</param>
     public ReadResult ReadRecords(long offset, int maxBytes, long upperBoundOffset, bool atLeastOneBatch)
     {
-        gathering.NoteConsumer();
         var read = Read(offset, maxBytes, upperBoundOffset, atLeastOneBatch);
         if (!set.MayHaveGaps)
         {
@@ -186,7 +185,7 @@ internal sealed class LogReader(SegmentSet set, LogGathering gathering)
             var load = ExactReadAhead.FindLoad(set.ViewOf(segments, index), offset, Math.Max(0, maxBytes), kind);
             if (load is not null)
             {
-                gathering.Late.NoteMiss(kind, offset, load.WasEvicted);
+                gathering.Late.NoteMiss(kind, offset);
                 gathering.NoteMiss();
             }
 

@@ -22,9 +22,6 @@ public sealed class PageLoad
     private PageLoad(SegmentFile file, BacklogKind kind, long position, long end, long endMax) =>
         (_file, _kind, _position, _end, _endMax) = (file, kind, position, end, endMax);
 
-    /// <summary>Whether the first missing byte was written through the page cache, which has dropped it.</summary>
-    public bool WasEvicted => !_file.WasWrittenDirectly(_position);
-
     private DiskDevice Device => _file.Disk.Device;
 
     /// <summary>Null if the range needs no byte from the disk, or the disk has no commits to protect.</summary>

@@ -82,8 +82,9 @@ public sealed class SegmentAppender(LogSegment segment, GatheringFile file)
         in ReadOnlySequence<byte> payload,
         TailCache cache,
         Readers readers,
+        bool isRead,
         long fullBytes) =>
-        file.TryGather(Tail.SizeInBytes, head, payload, cache, readers, fullBytes);
+        file.TryGather(Tail.SizeInBytes, head, payload, cache, readers, isRead, fullBytes);
 
     /// <summary>Writes the index entries that appends have left in memory, if they are many.</summary>
     public void StoreManyEntries()

@@ -23,6 +23,17 @@ internal static class SegmentArrayExtensions
         return (long)bytes;
     }
 
+    /// <summary>About when the record at an offset was written, without a read; negative if that is unknown.</summary>
+    public static long EstimateTimestampAt(this ImmutableArray<LogSegment> segments, long offset)
+    {
+        var index = segments.FloorIndex(offset);
+        var segment = segments[index];
+        var (startMs, endMs) = (segment.FirstTimestampMs, segment.MaxTimestampMs);
+        startMs = startMs < 0 && index > 0 ? segments[index - 1].MaxTimestampMs : startMs;
+        var share = (double)(offset - segment.BaseOffset) / Math.Max(1, segment.NextOffset - segment.BaseOffset);
+        return startMs < 0 || startMs > endMs ? endMs : startMs + (long)((endMs - startMs) * Math.Clamp(share, 0, 1));
+    }
+
     public static int FloorIndex(this ImmutableArray<LogSegment> segments, long offset)
     {
         var (low, high) = (0, segments.Length - 1);

@@ -117,9 +117,6 @@ public sealed class SegmentFile : IDisposable
     /// <summary>After it the log file is open as long as the caller's reference lasts, whatever becomes of its name.</summary>
     internal void EnsureOpen() => _log.EnsureOpen();
 
-    /// <inheritdoc cref="GatheringFile.WasWrittenDirectly"/>
-    internal bool WasWrittenDirectly(long position) => _records.WasWrittenDirectly(position);
-
     /// <inheritdoc cref="GatheringFile.Evict"/>
     internal void Evict() => _records.Evict();
 

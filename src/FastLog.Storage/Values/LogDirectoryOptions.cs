@@ -48,6 +48,12 @@ public sealed record LogDirectoryOptions
     /// <summary>log.append.buffer.bytes: the most memory of the tail cache; 0 writes each append at once.</summary>
     public int AppendBufferBytes { get; init; } = 64 * 1024 * 1024;
 
+    /// <summary>log.append.history.bytes: further memory of the tail cache, which the kernel may take back.</summary>
+    public long HistoryBytes { get; init; }
+
+    /// <summary>Stands in for the kernel in tests.</summary>
+    internal Gathering.IPageSource? HistorySource { get; init; }
+
     /// <summary>log.direct.write.enable: whether busy logs may be written past the page cache.</summary>
     public bool IsDirectWriteEnabled { get; init; } = true;
 

@@ -18,7 +18,6 @@ public sealed class BacklogHarmTests
     [InlineData(nameof(BacklogKind.Uploads), false, true)]
     [InlineData(nameof(BacklogKind.Compaction), false, true)]
     [InlineData(nameof(BacklogKind.Retention), false, true)]
-    [InlineData(nameof(BacklogKind.Consumers), false, false)]
     [InlineData(nameof(BacklogKind.Scrubbing), false, false)]
     public void Each_class_has_its_harm(string name, bool asRoutine, bool inDanger)
     {
@@ -50,6 +49,17 @@ public sealed class BacklogHarmTests
         };
 
         Assert.Equal(isNear, default(BacklogHarm).After(backlog, isAtBound: false, Free(freeGigabytes)).IsNear);
+    }
+
+    [Fact]
+    public void A_consumer_is_near_harm_only_while_retention_would_overtake_it()
+    {
+        var late = Growing with { Kind = BacklogKind.Consumers };
+
+        var harm = default(BacklogHarm).After(late, isAtBound: true, Free(30));
+
+        Assert.True(harm.IsNear);
+        Assert.False(harm.After(late, isAtBound: false, Free(0)).IsNear);
     }
 
     [Fact]

@@ -37,6 +37,22 @@ public sealed class LinuxHostTests : IDisposable
         Assert.False(devices.ContainsKey("/ramp"));
     }
 
+    [Theory]
+    [InlineData(64, 40, "max", 8)]
+    [InlineData(64, 30, "max", 0)]
+    [InlineData(12, 11, "max", 3)]
+    [InlineData(64, 60, "12884901888", 3)]
+    [InlineData(64, 60, "4294967296", 0)]
+    public void Memory_is_to_spare_beyond_half_of_it_and_8_GiB(long total, long available, string limit, long spare)
+    {
+        Write("proc/meminfo", $"MemTotal: {total << 20} kB", "MemFree: 1 kB", $"MemAvailable: {available << 20} kB");
+        Write("proc/self/cgroup", "0::/pod/broker");
+        Write("sys/fs/cgroup/pod/memory.max", limit);
+        Write("sys/fs/cgroup/pod/memory.current", $"{1 << 30}");
+
+        Assert.Equal(spare << 30, SpareMemory.ReadBytes(Files));
+    }
+
     [Fact]
     public void Only_the_allowed_cores_and_the_known_threads_count()
     {

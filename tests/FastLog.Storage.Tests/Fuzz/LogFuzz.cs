@@ -1,4 +1,5 @@
 using FastLog.Storage.Tests.Fuzz;
+using FastLog.Storage.Tests.Logs;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage.Tests;
@@ -44,6 +45,7 @@ internal sealed class LogFuzz
         _stepsPerCrash = _random.Next(3) == 0 ? 400 : 25;
         // Sometimes no journal; sometimes one so small that not every round fits.
         int journalBytes = _random.Next(5) == 0 ? 0 : 1000 + _random.Next(1 << (10 + _random.Next(5)));
+        var (kernel, takenPercent) = (new Random(seed), seed % 7 < 4 ? 0 : seed % 7 < 6 ? 5 : 100);
         LogDirectoryOptions options = LogStand.Options with
         {
             // Only halves of several blocks have room for padding and trailers.
@@ -54,6 +56,9 @@ internal sealed class LogFuzz
             // No gathering, too little memory for all logs, or enough; for all appends or those of busy logs; with
             // readers that are forgotten at the next append, or hardly ever.
             AppendBufferBytes = seed / 2 % 4 * 32 * 1024,
+            // No history, or a kernel that takes none of it, some, or all that it is offered.
+            HistoryBytes = seed % 7 < 2 ? 0 : 128 * 1024,
+            HistorySource = new ModelPages(pages => TakeSome(pages, kernel, takenPercent)),
             BusyAppendsMin = seed / 8 % 2 * 2,
             UnreadMsMin = seed / 16 % 3 * 300,
             // Direct writes at any rate, or only while the planner saves bytes.
@@ -331,6 +336,11 @@ internal sealed class LogFuzz
     {
         _stand.Clock.NowMs += afterMs;
         _stand.Directory.WriteBehind();
+        var history = _stand.Log.Set.Store.Resources.TailCache?.History;
+        for (var i = 0; i < 4; i++)
+        {
+            history?.TryGrow();
+        }
         _stand.Directory.RunWriteback();
     }
 
@@ -458,5 +468,13 @@ internal sealed class LogFuzz
         _trail.Enqueue(text);
         if (_trail.Count > 60)
             _trail.Dequeue();
+    }
+
+    private static void TakeSome(Memory<byte> pages, Random kernel, int percent)
+    {
+        for (var at = 0; at < pages.Length; at += IFile.BlockBytes)
+        {
+            pages.Span.Slice(at, kernel.Next(100) < percent ? IFile.BlockBytes : 0).Clear();
+        }
     }
 }

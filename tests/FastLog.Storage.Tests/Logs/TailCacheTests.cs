@@ -42,6 +42,7 @@ public sealed class TailCacheTests
     {
         var log = _stand.Logs[1];
         log.Read(0, 1, long.MaxValue, atLeastOneBatch: true);
+        log.Gathering.NoteMiss();
         Commit(log);
         if (rolls)
         {
@@ -114,18 +115,6 @@ public sealed class TailCacheTests
         Assert.False(_stand.Log.MayReadFromDisk(1, 1));
     }
 
-    [Fact]
-    public void What_only_followers_have_read_waits_for_consumers_in_the_page_cache()
-    {
-        var log = _stand.Logs[1];
-        log.Read(0, 1, long.MaxValue, atLeastOneBatch: true);
-
-        Commit(log);
-        PassSeconds(5);
-
-        Assert.Equal((true, false), (_stand.Log.MayReadFromDisk(0, 1), log.MayReadFromDisk(0, 1)));
-    }
-
     [Theory]
     [InlineData(int.MaxValue, false, false)]
     [InlineData(1_000_000, true, false)]
@@ -144,7 +133,7 @@ public sealed class TailCacheTests
         stand.MustAppend(Batch);
         stand.Flush();
 
-        Assert.Equal(isDirect, stand.Log.Set.Segments[0].Log.WasWrittenDirectly(0));
+        Assert.Equal(isDirect, stand.Files.FileLength(stand.LogPath(0, SegmentNames.Log)) % IFile.BlockBytes == 0);
         Assert.Equal(TestBatches.Stored(Batch, 0, 0), Assert.Single(stand.ReadAll()));
     }
 

@@ -1,4 +1,5 @@
 using FastLog.Platform.Sharing;
+using FastLog.Storage.Parts;
 
 namespace FastLog.Storage.Tests.Sharing;
 
@@ -115,6 +116,26 @@ public sealed class BacklogSweepTests
 
         Assert.InRange(outcome.Megabytes, offered - 0.5, offered + 0.5);
         Assert.InRange(outcome.ReadMegabytes, 5, offered);
+    }
+
+    [Fact]
+    public void A_consumer_that_retention_would_overtake_stays_ahead_and_gets_no_more()
+    {
+        const double RetentionBytes = 12e9;
+        var directory = Usual(offered: 80);
+        var backlog = directory.AddBacklog(BacklogKind.Consumers, inflowMegabytes: 60, sizeInBytes: 10e9);
+        var (race, mostBytes, producedMegabytes) = (default(RetentionRace), 0.0, 0.0);
+
+        for (var second = 0; second < 300; second++)
+        {
+            producedMegabytes += directory.Run(seconds: 1).Megabytes;
+            race = race.After(new(second, (long)backlog.ReadBytes, backlog.SizeInBytes / RetentionBytes));
+            (backlog.IsHarmNear, mostBytes) = (race.SecondsLeft < 3600, Math.Max(mostBytes, backlog.SizeInBytes));
+        }
+
+        Assert.InRange(mostBytes, 10e9, RetentionBytes);
+        Assert.InRange(backlog.SizeInBytes, 10e9, RetentionBytes);
+        Assert.InRange(producedMegabytes / 300, 40, 70);
     }
 
     [Fact]

@@ -1,0 +1,11 @@
+namespace FastLog.Storage.Gathering;
+
+/// <summary>The memory of a <see cref="HistoryRing"/>.</summary>
+public interface IPageSource
+{
+    /// <summary>A piece of the memory. Each is asked for once.</summary>
+    Memory<byte> PieceAt(long position, int sizeInBytes);
+
+    /// <summary>Lets the kernel take pages, which then read as zeros. Writing to a page takes the offer back.</summary>
+    void Offer(Memory<byte> piece);
+}

@@ -1,0 +1,17 @@
+using FastLog.Storage.Gathering;
+
+namespace FastLog.Storage.Tests.Logs;
+
+/// <summary>Memory for history, whose offers go to a test instead of the kernel.</summary>
+internal sealed class ModelPages(Action<Memory<byte>> offer) : IPageSource
+{
+    public long TakenBytes { get; private set; }
+
+    public Memory<byte> PieceAt(long position, int sizeInBytes)
+    {
+        TakenBytes += sizeInBytes;
+        return new byte[sizeInBytes];
+    }
+
+    public void Offer(Memory<byte> piece) => offer(piece);
+}
