@@ -23,7 +23,7 @@ public sealed class ColdReads(TimerWheel wheel, Func<bool> isClosed) : TimedOper
     private const int KeptMsMax = 5_000;
     private const int LookMs = 50;
 
-    // About so long a connection remembers how it has spent its time.
+    // About so long a connection remembers how it has spent its time, and a new one has to show it.
     private const int BalanceMsMax = 5_000;
 
     private readonly Lock _lock = new();
@@ -33,7 +33,7 @@ public sealed class ColdReads(TimerWheel wheel, Func<bool> isClosed) : TimedOper
     private long? _firstAskedMs;
 
     // By how much the time with a read at a disk exceeds the time without one, up to the last change.
-    private (long Ms, long AtMs) _balance = (0, wheel.ElapsedMs());
+    private (long Ms, long AtMs) _balance = (-BalanceMsMax, wheel.ElapsedMs());
     private bool _hasNews;
     private bool _isScheduled;
 

@@ -23,8 +23,9 @@ public sealed class NodeBacklogs(
             {
                 ofReplicas += replica.Following?.BacklogBytes ?? 0;
                 ofFollowers += replica.Log.Late.BacklogBytesOf(BacklogKind.Followers);
-                ofConsumers += replica.Log.Late.BacklogBytesOf(BacklogKind.Consumers);
-                isLossNear |= MeasureSecondsToLoss(replica) < BacklogHarm.HorizonSeconds;
+                var unreadBytes = replica.Log.Late.BacklogBytesOf(BacklogKind.Consumers);
+                ofConsumers += unreadBytes;
+                isLossNear |= unreadBytes > 0 && MeasureSecondsToLoss(replica) < BacklogHarm.HorizonSeconds;
             }
 
             var (uploads, dirty) = (tiering?.BacklogOn(disk) ?? default, cleaner.BacklogIn(directory));

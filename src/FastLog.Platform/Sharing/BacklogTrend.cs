@@ -51,6 +51,9 @@ internal sealed class BacklogTrend(BacklogKind kind)
         }
 
         var growth = mark.GrowthSince(_recent.Peek());
+
+        // One consumer that catches up does not help another that is about to lose records.
+        growth = kind == BacklogKind.Consumers && isHarmNear ? Math.Max(0, growth) : growth;
         _spell = _spell.After(sizeInBytes, now);
         var next = Current with
         {

@@ -62,7 +62,7 @@ public sealed partial class ReplicaRegistry
     {
         foreach (var replica in Replicas)
         {
-            if (replica.Condition.ContradictedOffset is { } offset)
+            if (replica is { IsSound: false, Condition.ContradictedOffset: { } offset })
             {
                 TryGiveUp(replica, offset);
             }

@@ -180,6 +180,13 @@ public sealed partial class Partition
     public bool TryReadFromMemory(
         long offset, int bytesMax, ReadIsolation isolation, bool atLeastOneBatch, out LogRead read)
     {
+        // A fetch without a session asks this of each of its partitions, and most have nothing new.
+        if (offset == EndOffsetFor(isolation) && Replica.Remote is null && Log.TryReadNothing(offset) is { } nothing)
+        {
+            read = new LogRead(nothing, offset);
+            return true;
+        }
+
         read = default;
         using var access = DiskAccess.MemoryOnly();
         try

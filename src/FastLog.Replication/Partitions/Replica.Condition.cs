@@ -13,7 +13,7 @@ public sealed partial class Replica : IOtherReplicas
     {
         get
         {
-            // Background tasks ask every replica each second, and judging a log allocates.
+            // Judging a log allocates, so only a damaged one is asked.
             var (damagedOffset, end) = (Damage.Offset, EndAt(Log.LogEndOffset));
             var trustedEnd = damagedOffset is null ? end : EndAt(Math.Min(Log.Condition.TrustedEnd, end.Offset));
             return new(trustedEnd, HighWatermark)
@@ -28,6 +28,10 @@ public sealed partial class Replica : IOtherReplicas
             };
         }
     }
+
+    /// <summary>Whether nothing is wrong with it. Background tasks ask every replica each second, and this costs less
+    /// than the <see cref="Condition"/>.</summary>
+    internal bool IsSound => State == ReplicaState.Whole && Damage.DoubtedOffset is null;
 
     /// <summary>Whether its folder may be a backup. Every fetch from a follower asks, so it takes no lock.</summary>
     internal bool IsOlderCopy => Damage.IsOlderCopy;

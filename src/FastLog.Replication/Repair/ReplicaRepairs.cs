@@ -147,7 +147,7 @@ public sealed class ReplicaRepairs : IAsyncDisposable
     private async Task<int> LookAsync(DiskExecutor disk, CopyClient copies, CancellationToken cancellation)
     {
         await PassHolesAsync(disk, copies, cancellation).ConfigureAwait(false);
-        foreach (var replica in ReplicasOn(disk, replica => replica.Condition.State != ReplicaState.Whole))
+        foreach (var replica in ReplicasOn(disk, one => !one.IsSound && one.Condition.State != ReplicaState.Whole))
         {
             await RepairIfDueAsync(replica, copies, cancellation).ConfigureAwait(false);
         }

@@ -57,8 +57,9 @@ public sealed class CachedTail(TailCache cache)
     /// <summary>Where the bytes end that were here and are gone.</summary>
     public long EvictedEnd => Volatile.Read(ref _evictedEnd);
 
-    // Chunks leave in their order, so all that follow history must stay as long.
-    private bool HasHistory => _history.End > _start;
+    /// <summary>Whether some bytes here are history. Chunks leave in their order, so all later ones stay as long.
+    /// </summary>
+    public bool HasHistory => Volatile.Read(ref _history.End) > Volatile.Read(ref _start);
 
     /// <summary>Copies bytes to the file's end; false when the cache has no room for them.</summary>
     /// <param name="position">The file's end.</param>

@@ -61,6 +61,9 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
     /// <summary>Whether the newest bytes leave for the device without a copy in the page cache.</summary>
     public bool IsDirect => _isDirect;
 
+    /// <inheritdoc cref="CachedTail.HasHistory"/>
+    public bool HasHistory => _gathered?.HasHistory == true;
+
     /// <summary>Written to and not synced since.</summary>
     public bool IsDirty => WrittenEnd != long.MaxValue || file.IsDirty;
 

@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace FastLog.Storage.Gathering;
 
 /// <summary>
@@ -47,8 +49,10 @@ public sealed class HistoryRing
     /// <param name="source">Has as much memory as both.</param>
     public HistoryRing(int bufferBytes, long historyBytes, IPageSource source)
     {
-        var isSmall = bufferBytes < 8 * AlignedMemory.HugePageBytes;
-        (_source, _pageBytes) = (source, isSmall ? ChunkBytes : AlignedMemory.HugePageBytes);
+        // A small buffer has smaller pages, so that it has several.
+        var pageBytesMin = Math.Max(ChunkBytes, source.PageBytes);
+        var pageBytes = 1 << BitOperations.Log2((uint)bufferBytes / 8);
+        (_source, _pageBytes) = (source, Math.Clamp(pageBytes, pageBytesMin, AlignedMemory.HugePageBytes));
         _pagesMin = bufferBytes / _pageBytes;
         _pagesMax = _pagesMin + (int)(historyBytes / _pageBytes);
     }

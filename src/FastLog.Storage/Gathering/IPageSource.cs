@@ -3,6 +3,9 @@ namespace FastLog.Storage.Gathering;
 /// <summary>The memory of a <see cref="HistoryRing"/>.</summary>
 public interface IPageSource
 {
+    /// <summary>The least that can be offered.</summary>
+    int PageBytes { get; }
+
     /// <summary>A piece of the memory. Each is asked for once.</summary>
     Memory<byte> PieceAt(long position, int sizeInBytes);
 

@@ -44,6 +44,9 @@ public sealed partial class PartitionLog
     /// <inheritdoc cref="LogReader.MayReadFromDisk"/>
     public bool MayReadFromDisk(long offset, int maxBytes) => Reader.MayReadFromDisk(offset, maxBytes);
 
+    /// <inheritdoc cref="LogReader.TryReadNothing"/>
+    public ReadResult? TryReadNothing(long offset) => Reader.TryReadNothing(offset);
+
     /// <inheritdoc cref="LogReader.FindLoad"/>
     public PageLoad? FindLoad(long offset, int maxBytes, BacklogKind kind) => Reader.FindLoad(offset, maxBytes, kind);
 

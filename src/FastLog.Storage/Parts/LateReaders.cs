@@ -45,7 +45,6 @@ public sealed class LateReaders(SegmentSet set)
         var reader = _heldBack;
         if (!IsRecent(reader))
         {
-            _race = default;
             return double.PositiveInfinity;
         }
 

@@ -73,13 +73,14 @@ public sealed class LogGathering(SegmentSet set, LogCommits commits)
             // Gathering reserves space ahead, which must not be what the directory gave up for a full disk.
             && set.Store.Space.Reserve.IsWhole
             && set.Store.Resources.TailCache is { } cache
-            && (_gatherRule.Gathers(nowMs, head.Length + payload.Length, cache.Options)
-                // Only what is gathered can be written directly, which a device at its limit cannot wait for.
-                || (set.Store.Resources.Disk.Device.AreRequestsScarce && payload.Length >= 2 * IFile.BlockBytes)))
+            && IsBusy(head.Length + payload.Length, payload.Length, cache, nowMs) is var isBusy
+            // A write to the file would end the history, which a consumer that has paused may still need.
+            && (isBusy || active.Appender.HasHistory))
         {
             _isGathering = true;
             var (readers, isRead) = _gatherRule.ReadersAt(nowMs, cache.Options.UnreadMsMin);
-            readers = config.IsCompacted ? Readers.BackgroundTask
+            readers = !isBusy ? Readers.Nobody
+                : config.IsCompacted ? Readers.BackgroundTask
                 : readers == Readers.AtTail && !isRead && commits.IsReadElsewhere ? Readers.Elsewhere
                 : readers;
             var fullBytes = FullBytes(active, config.SegmentBytes);
@@ -102,6 +103,11 @@ public sealed class LogGathering(SegmentSet set, LogCommits commits)
 
         return position;
     }
+
+    // Only what is gathered can be written directly, which a device at its limit cannot wait for.
+    private bool IsBusy(long sizeInBytes, long payloadBytes, TailCache cache, long nowMs) =>
+        _gatherRule.Gathers(nowMs, sizeInBytes, cache.Options)
+        || (set.Store.Resources.Disk.Device.AreRequestsScarce && payloadBytes >= 2 * IFile.BlockBytes);
 
     // Every append needs this size, and finding it takes a hash of the topic's name.
     private long FullBytes(LogSegment active, int segmentBytes)

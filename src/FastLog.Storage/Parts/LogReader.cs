@@ -48,6 +48,14 @@ internal sealed class LogReader(SegmentSet set, LogGathering gathering)
         }
     }
 
+    /// <summary>Stands for a <see cref="Read"/> whose upper bound is its offset, and looks at no segment.</summary>
+    /// <returns>Null if that read might fail.</returns>
+    public ReadResult? TryReadNothing(long offset)
+    {
+        gathering.NoteRead();
+        return set.IsUsable && offset >= set.LogStartOffset ? ReadResult.Empty(ReadStatus.Ok, offset) : null;
+    }
+
     /// <summary>
     /// <see cref="Read"/> for a consumer: what comes holds a record at or beyond the offset, if there is one below the
     /// upper bound. Else it may be batches without any: they tell how far the offsets go, and

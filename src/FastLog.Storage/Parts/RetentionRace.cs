@@ -4,7 +4,8 @@ namespace FastLog.Storage.Parts;
 /// </summary>
 internal readonly record struct RetentionRace
 {
-    /// <summary>The consumer's rate is taken over at least so long, and over about twice as long at most.</summary>
+    /// <summary>The consumer's rate is taken over at least so long, and usually over less than twice as long.
+    /// </summary>
     private const double SpanSeconds = 10;
 
     /// <summary>At the consumer's present rate; infinite if it keeps its lead, or while its rate is unknown.</summary>
@@ -26,8 +27,9 @@ internal readonly record struct RetentionRace
             return new RetentionRace { Newer = look, Last = look };
         }
 
-        // A consumer of many partitions reads them in turns. Between two turns it would seem to have stopped.
-        if (look.Offset == last.Offset && look.Seconds - last.Seconds < SpanSeconds)
+        // A consumer of many partitions reads them in turns. Between two turns it would seem to lose ground, and so
+        // would one that has left.
+        if (look.Offset == last.Offset)
         {
             return this;
         }

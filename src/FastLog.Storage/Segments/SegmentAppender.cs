@@ -38,6 +38,9 @@ public sealed class SegmentAppender(LogSegment segment, GatheringFile file)
     /// <inheritdoc cref="GatheringFile.IsDirect"/>
     public bool IsDirect => file.IsDirect;
 
+    /// <inheritdoc cref="GatheringFile.HasHistory"/>
+    public bool HasHistory => file.HasHistory;
+
     /// <summary>Bytes appended since the last index entry.</summary>
     public int BytesSinceIndexEntry { get; set; }
 

@@ -29,7 +29,7 @@ internal static class SegmentArrayExtensions
         var index = segments.FloorIndex(offset);
         var segment = segments[index];
         var (startMs, endMs) = (segment.FirstTimestampMs, segment.MaxTimestampMs);
-        startMs = startMs < 0 && index > 0 ? segments[index - 1].MaxTimestampMs : startMs;
+        startMs = index > 0 ? Math.Max(startMs, segments[index - 1].MaxTimestampMs) : startMs;
         var share = (double)(offset - segment.BaseOffset) / Math.Max(1, segment.NextOffset - segment.BaseOffset);
         return startMs < 0 || startMs > endMs ? endMs : startMs + (long)((endMs - startMs) * Math.Clamp(share, 0, 1));
     }

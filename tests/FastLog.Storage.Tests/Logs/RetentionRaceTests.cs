@@ -30,8 +30,12 @@ public sealed class RetentionRaceTests
     }
 
     [Fact]
-    public void A_consumer_that_gets_no_turn_at_all_loses_ground() =>
-        Assert.Equal(20, Run(30, second => (0, 0.5 + (0.01 * second))).SecondsLeft, 0.001);
+    public void A_consumer_that_gets_few_turns_loses_ground() =>
+        Assert.Equal(10, Run(50, second => (second / 40, 0.5 + (0.01 * second))).SecondsLeft, 0.001);
+
+    [Fact]
+    public void A_consumer_that_has_left_is_in_no_danger() =>
+        Assert.Equal(double.PositiveInfinity, Run(30, second => (0, 0.9 + (0.001 * second))).SecondsLeft);
 
     [Fact]
     public void A_newcomer_that_is_further_back_is_not_taken_for_a_fall() => Assert.Equal(

@@ -138,6 +138,31 @@ public sealed class TailCacheTests
     }
 
     [Fact]
+    public void History_outlasts_a_pause_of_the_producer()
+    {
+        var stand = new LogStand(options: LogStand.Options with
+        {
+            BusyAppendsMin = 1,
+            HistoryBytes = 1 << 20,
+            HistorySource = new ModelPages(_ => { }),
+        });
+        for (var i = 0; i < 3; i++)
+        {
+            stand.MustAppend(Batch);
+            stand.Flush();
+        }
+
+        stand.Clock.Advance(60_000);
+        Enumerable.Range(0, 10).ToList().ForEach(_ => stand.Directory.WriteBehind());
+        Assert.False(stand.Log.Gathering.IsGathering);
+        stand.MustAppend(TestBatches.Make());
+        stand.Flush();
+
+        Assert.False(stand.Log.MayReadFromDisk(2, 1));
+        Assert.Equal(4, stand.ReadAll().Count);
+    }
+
+    [Fact]
     public void Index_entries_are_not_written_by_appends_either()
     {
         _stand.Log.Config = new LogConfig { IndexIntervalBytes = 0 };
