@@ -31,6 +31,8 @@ internal static class ApplicationScenarios
         Row("events-peak", "keyed events to 48 partitions, at full speed", Events, RecordsPerSecond),
         Row("one-partition", "one partition, at full speed", Events with { PartitionsCount = 1 }, RecordsPerSecond),
         Row("events", "2,000 keyed events a second to 48 partitions", Events with { Rate = 2_000 }, P50Ms, P99Ms),
+        Row("quiet-partitions", "500 keyed events a second to 3,000 partitions",
+            Events with { PartitionsCount = 3_000, Rate = 500 }, P50Ms, P99Ms),
         Row("waiting", "a producer that waits for each answer", Events with { IsWaiting = true }, P50Ms, P99Ms),
         Row("transactions-10", "transactions of ten records to 12 partitions",
             Events with { PartitionsCount = 12, TransactionRecordsCount = 10 }, TransactionsPerSecond),

@@ -9,6 +9,9 @@ internal static class PacedScenarios
 {
     public const string Rates = "rates";
 
+    // Beside this load, the disk could never let a consumer catch up.
+    private const string Paused = "paused";
+
     private static readonly LoadShape Usual = new(LoadType.Paced)
     {
         PartitionsCount = PacedLoad.PartitionsCount,
@@ -26,6 +29,7 @@ internal static class PacedScenarios
     [
         Row(Rates, 1, "one node"),
         Row("late", 1, "a late consumer", Disturbance.LateConsumer),
+        Row(Paused, 1, "a consumer that has paused", Disturbance.LateConsumer),
         Row("late-cold", 1, "a late consumer, cache dropped", Disturbance.LateColdConsumer),
         Row("rolls", 1, "rolls with retention", Disturbance.Retention),
         Row("replicated", 3, "three nodes"),
@@ -35,7 +39,7 @@ internal static class PacedScenarios
 
     /// <summary>A variant for each of these shares of the cap, or else for the usual ones.</summary>
     public static IEnumerable<Scenario> AtRates(Scenario scenario, int cap, int[] percents) =>
-        from percent in percents.Length > 0 ? percents : scenario.Name == Rates ? [8, 20, 40, 60, 80, 100] : [40]
+        from percent in percents.Length > 0 ? percents : UsualPercentsOf(scenario)
         let rate = cap * percent / 100.0
         select scenario with { Title = $"{rate:0.##} MB/s, {scenario.Title}", Load = Usual with { Offered = rate } };
 
@@ -50,6 +54,13 @@ internal static class PacedScenarios
             Figures = ShownWithBystanders,
             Goals = [.. BystanderKind.All(cap).Select(kind => kind.Goal)],
         };
+
+    private static int[] UsualPercentsOf(Scenario scenario) => scenario.Name switch
+    {
+        Rates => [8, 20, 40, 60, 80, 100],
+        Paused => [64],
+        _ => [40],
+    };
 
     private static Scenario Row(string name, int nodesCount, string title, Disturbance beside = Disturbance.None) =>
         new(name, title, Usual) { Cluster = new(nodesCount), Disturbance = beside, Figures = Shown, Compared = [] };

@@ -44,7 +44,7 @@ public sealed class ReplicaRepairs : IAsyncDisposable
     public IReadOnlyList<DamageReport> Reports =>
     [
         .. _replicas.Replicas.SelectMany(replica =>
-            replica.Condition.DamagedOffset is not { } offset ? []
+            replica.IsSound || replica.Condition.DamagedOffset is not { } offset ? []
             : _cases.GetValueOrDefault(replica)?.Reports is { Count: > 0 } reports ? reports
             : (IReadOnlyList<DamageReport>)[new(replica.Log.Partition, offset, offset, DamageState.Waiting, [])]),
     ];
