@@ -108,7 +108,7 @@ case " $* " in
 esac
 
 say "build"
-type -P dotnet >/dev/null || give_up "The tests need the .NET 10 SDK, and dotnet is not on the PATH."
+type -P dotnet >/dev/null || give_up "The tests need the .NET 11 SDK, and dotnet is not on the PATH."
 compile build tools/test-runner || give_up "the build failed"
 projects=$(dotnet "$runner" list "$@") || give_up "no test was run"
 [ -n "$projects" ] ||

@@ -24,7 +24,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: dotnet build FastLog.sln -c Release
       - run: tools/lint.sh
 
@@ -45,7 +45,7 @@ jobs:
     # The tests install Debian's builds of foreign clients, trace their own brokers, and mount small disks, which
     # Docker's AppArmor profile forbids. A skip that .ci/expected-skips does not list fails the run.
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
       options: >-
         --init --shm-size 4g --cap-add SYS_PTRACE --cap-add SYS_ADMIN --security-opt apparmor=unconfined
         --sysctl net.ipv6.conf.lo.disable_ipv6=0
@@ -57,7 +57,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       # It installs MinIO and Python's serializers.
       - uses: mamba-org/setup-micromamba@v2
         with:
@@ -91,7 +91,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: dotnet test tests/FastLog.Embedded.Tests -c Release
 
   new-seeds:
@@ -102,6 +102,6 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       # The script draws new seeds for all profiles, and prints those that fail.
       - run: tools/simulate.sh --minutes 60

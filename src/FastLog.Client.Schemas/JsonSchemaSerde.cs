@@ -26,7 +26,7 @@ public sealed class JsonSchemaSerde<T> : SchemaSerde<T>
         SchemaSerdeOptions? options = null)
         : base(SchemaType.Json, registry, options)
     {
-        _typeInfo = typeInfo ?? (JsonTypeInfo<T>)JsonSerializerOptions.Default.GetTypeInfo(typeof(T));
+        _typeInfo = typeInfo ?? JsonSerializerOptions.Default.GetTypeInfo<T>();
         schema ??= new(SchemaType.Json, Describe(_typeInfo));
         _local = new(JsonNode.Parse(schema.Text) is JsonObject json ? (string?)json["title"] : null, schema);
     }

@@ -63,10 +63,9 @@ public sealed class InstallerTests : IDisposable
 
     [Theory]
     [InlineData("18.20.4", false)]
-    [InlineData("20.9.0", false)]
-    [InlineData("20.19.0", true)]
-    [InlineData("22.11.0", false)]
-    [InlineData("24.0.0", true)]
+    [InlineData("24.30.0", false)]
+    [InlineData("26.0.0", true)]
+    [InlineData("27.1.0", true)]
     public void The_page_is_built_only_with_a_Node_that_is_new_enough(string version, bool isUsable)
     {
         var output = Install($"stub node 'echo v{version}'");
@@ -79,7 +78,7 @@ public sealed class InstallerTests : IDisposable
     public void Micromamba_replaces_an_old_Node()
     {
         var output = Install(
-            "stub node 'echo v18.20.4'; stub new 'echo v22.20.0'; "
+            "stub node 'echo v18.20.4'; stub new 'echo v26.10.0'; "
             + "stub micromamba 'mkdir -p artifacts/node/bin; cp bin/new artifacts/node/bin/node'");
 
         Assert.Contains("with the page", output);
@@ -88,7 +87,7 @@ public sealed class InstallerTests : IDisposable
     [Fact]
     public void Failed_downloads_do_not_end_the_run()
     {
-        var output = Install("stub node 'echo v24.0.0'; stub npm 'exit 1'; stub micromamba 'exit 1'");
+        var output = Install("stub node 'echo v26.0.0'; stub npm 'exit 1'; stub micromamba 'exit 1'");
 
         Assert.DoesNotContain("with the page", output);
         Assert.Contains("not tested against S3", output);
@@ -96,7 +95,7 @@ public sealed class InstallerTests : IDisposable
 
     [Fact]
     public void A_broken_lock_file_ends_the_run() =>
-        Assert.Contains("gives up", Install("stub node 'echo v24.0.0'; stub npm 'echo code EUSAGE >&2; exit 1'"));
+        Assert.Contains("gives up", Install("stub node 'echo v26.0.0'; stub npm 'echo code EUSAGE >&2; exit 1'"));
 
     private string Install(string stubs)
     {

@@ -17,7 +17,7 @@ public sealed class OutsideProject
     {
         Folder = Directory.CreateDirectory(folder).FullName;
         (_sdk, _versionOf) = (sdk, versionOf);
-        Set("TargetFramework", "net10.0");
+        Set("TargetFramework", "net11.0");
         Set("Nullable", "enable");
         Set("ImplicitUsings", "enable");
         Set("TreatWarningsAsErrors", "true");

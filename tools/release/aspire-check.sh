@@ -42,7 +42,7 @@ project() {
 <Project Sdk="$1">
   <PropertyGroup>
     <OutputType>Exe</OutputType>
-    <TargetFramework>net10.0</TargetFramework>
+    <TargetFramework>net11.0</TargetFramework>
     <ImplicitUsings>enable</ImplicitUsings>
     <NuGetAudit>false</NuGetAudit>
     <RestorePackagesPath>$work/unpacked</RestorePackagesPath>
@@ -68,7 +68,7 @@ END
 
 cd "$work/AppHost"
 dotnet build -m:1 -v q
-TMPDIR=$work/tmp dotnet bin/Debug/net10.0/AppHost.dll >"$work/log" 2>&1 &
+TMPDIR=$work/tmp dotnet bin/Debug/net11.0/AppHost.dll >"$work/log" 2>&1 &
 host=$!
 deadline=$((SECONDS + 120))
 until [ -s "$work/sent" ]; do

@@ -1,17 +1,17 @@
 #!/usr/bin/env bash
-# Packs FastLog.Client for .NET 8 and .NET 10, and runs docs/examples/Worker from those packages against a broker:
-# on the runtime of .NET 8, and as a native program. Neither build may have a warning. Takes some minutes, so it is
-# not part of tools/test.sh. Needs gcc or clang, and a Release build of src/FastLog.Server.
+# Packs FastLog.Client, and runs docs/examples/Worker from those packages against a broker, as a native program. The
+# build may have no warning. Takes some minutes, so it is not part of tools/test.sh. Needs gcc or clang, and a Release
+# build of src/FastLog.Server.
 #
-#   client-check.sh [pack] [net8] [aot]     all three by default; packages go to artifacts/client-check/feed
+#   client-check.sh [pack] [aot]     both by default; packages go to artifacts/client-check/feed
 set -euo pipefail
 cd "$(dirname "$(realpath "$0")")/../.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
-readonly out=$PWD/artifacts/client-check steps=" ${*:-pack net8 aot} "
+readonly out=$PWD/artifacts/client-check steps=" ${*:-pack aot} "
 readonly projects=(Platform Records Protocol Network Security Client Client.Hosting)
 
 pack() {
-  local options=(-c Release -v q -p:AllFrameworks=true -p:ArtifactsPath="$out/build" -p:Version="0.0.0-check.$(date +%s)")
+  local options=(-c Release -v q -p:_IsPacking=true -p:ArtifactsPath="$out/build" -p:Version="0.0.0-check.$(date +%s)")
   rm -rf "$out/feed"
   dotnet build src/FastLog.Client.Hosting "${options[@]}" -clp:NoSummary
   for project in "${projects[@]}"; do
@@ -47,7 +47,6 @@ run_worker() {
 }
 
 [[ $steps != *" pack "* ]] || pack
-[[ $steps == *" net8 "* || $steps == *" aot "* ]] || exit 0
+[[ $steps == *" aot "* ]] || exit 0
 source bench/stand/scratch-broker.sh
-[[ $steps != *" net8 "* ]] || run_worker net8.0 SelfContained
-[[ $steps != *" aot "* ]] || run_worker net10.0 PublishAot
+run_worker net11.0 PublishAot

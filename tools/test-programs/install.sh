@@ -14,12 +14,7 @@ as_root() { if [ "$(id -u)" -eq 0 ]; then "$@"; else sudo -n "$@"; fi; }
 # The build runs meanwhile and takes longer. Its last steps leave processor time, which the installers can wait for.
 behind_build() { nice -n 5 "$@"; }
 
-# The page's tools run on these versions.
-is_usable_node() {
-  [[ $1 =~ ([0-9]+)\.([0-9]+) ]] || return
-  local version=$((BASH_REMATCH[1] * 1000 + BASH_REMATCH[2]))
-  ((version >= 20019 && version < 21000 || version >= 22013 && version < 23000 || version >= 23005))
-}
+is_usable_node() { [[ $1 =~ ([0-9]+)\. ]] && ((BASH_REMATCH[1] >= 26)); }
 
 has_node() { [[ $FASTLOG_TEST_MISSING != *" node "* ]] && has node npm && is_usable_node "$(node --version)"; }
 
@@ -149,13 +144,13 @@ install_table_readers() {
 
 install_node() {
   has_node && return
-  if from_conda node nodejs=22; then
+  if from_conda node nodejs=26; then
     export PATH="$PWD/artifacts/node/bin:$PATH"
   elif has apt-cache && is_usable_node "$(LC_ALL=C apt-cache policy nodejs | grep Candidate:)"; then
     prepare_apt "install nodejs npm" && apt_install nodejs npm
   fi
   has_node && return
-  echo "Node.js 20.19+ or 22.13+ with npm is missing (found: $(node --version 2>/dev/null || echo none))." \
+  echo "Node.js 26 with npm is missing (found: $(node --version 2>/dev/null || echo none))." \
     "Install it, or micromamba."
   return 1
 }

@@ -47,12 +47,12 @@ internal static class BenchCommands
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
-            await Console.Error.WriteLineAsync("runbench: interrupted; nothing is left behind");
+            await Console.Error.WriteLineAsync("runbench: interrupted; nothing is left behind", CancellationToken.None);
             return 130;
         }
         catch (Exception e) when (BenchException.IsExpected(e))
         {
-            await Console.Error.WriteLineAsync($"runbench: {e.Message}");
+            await Console.Error.WriteLineAsync($"runbench: {e.Message}", CancellationToken.None);
             return 1;
         }
 

@@ -36,10 +36,10 @@ internal sealed class LimitedHosts(
     }
 
     /// <summary>Completes when every name was asked for once, or the name server has had its time.</summary>
-    public Task WhenLookedUpAsync()
+    public async Task WhenLookedUpAsync()
     {
         var all = Task.WhenAll(_hosts.Values.Select(host => host.FirstLookup));
-        return all.IsCompleted ? all : Task.WhenAny(all, Task.Delay(StartWaitMax, time));
+        await all.WaitAsync(StartWaitMax, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>The names that stand for an address.</summary>

@@ -94,7 +94,8 @@ public sealed class TopicCreation(ActiveController controller, IBrokerView broke
         }
 
         var creation = CreateAndForgetAsync(context, mine);
-        await Task.WhenAny(creation, Task.Delay(RemoteWait, controller.Time)).ConfigureAwait(false);
+        await ((Task)creation).WaitAsync(RemoteWait, controller.Time)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return creation.IsCompletedSuccessfully ? await creation.ConfigureAwait(false) : [];
     }
 

@@ -98,15 +98,8 @@ public static class ClientTelemetry
     internal static Activity? CreatorOf(MessagingOperation? send) =>
         send?.Activity ?? (Source.HasListeners() ? Activity.Current : null);
 
-    // By reflection: a program for .NET 8 with version 11 of System.Diagnostics.DiagnosticSource gets its build for
-    // .NET Standard, where this setter has another signature.
-    private static InstrumentAdvice<double> Buckets(double[] boundaries)
-    {
-        var advice = new InstrumentAdvice<double>();
-        typeof(InstrumentAdvice<double>).GetProperty(nameof(advice.HistogramBucketBoundaries))!
-            .SetValue(advice, boundaries);
-        return advice;
-    }
+    private static InstrumentAdvice<double> Buckets(double[] boundaries) =>
+        new() { HistogramBucketBoundaries = boundaries };
 
     private static TagList TagsOf(string name, string type, string topic, int? partition, string? groupId)
     {

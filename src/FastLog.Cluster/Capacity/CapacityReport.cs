@@ -70,11 +70,11 @@ public sealed record CapacityReport(double Seconds, string Summary)
         return concluded with { Summary = concluded.Summary + HistoryIn(window), Advice = [.. report.Advise(unknown)] };
     }
 
-    // The directory with the least decides how long a consumer can pause without needing a disk.
+    // A directory with only quiet partitions holds a few seconds at most, which says nothing about the busy ones.
     private static string HistoryIn(CapacityWindow window) =>
-        window.After.Directories.Values.Select(one => one.Load.HistorySeconds).Where(seconds => seconds > 0)
-            .DefaultIfEmpty().Min() is > 0 and var least
-            ? Invariant($" Its memory holds the last {least} s of the busy partitions, beside the page cache.")
+        window.After.Directories.Values.Select(one => one.Load.HistorySeconds).DefaultIfEmpty().Max()
+            is > 0 and var most
+            ? Invariant($" Its memory holds up to {most} s of the busy partitions, beside the page cache.")
             : "";
 
     private CapacityReport Conclude(Resource? unknown)

@@ -175,7 +175,7 @@ internal sealed class BrokerRole : IAsyncDisposable
                     Leave(LastShutdownTimeoutMs);
                 }
 
-                await Task.WhenAny(left, Task.Delay(LookPeriod, _time)).ConfigureAwait(false);
+                await left.WaitAsync(LookPeriod, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
             await left.ConfigureAwait(false);

@@ -18,7 +18,7 @@ internal static class ReplicationKeys
             "Threads that move replicas between directories.")
             .WithoutEffect("replicas move one at a time, as fast as the disks allow"),
         IntKey("num.replica.fetchers", "1", Any, High, ClusterWide,
-            "Fetchers per leader, with up to four connections each. A change applies to a partition from its next "
+            "Fetchers per leader, with up to three connections each. A change applies to a partition from its next "
             + "leader epoch. The default is one for every four CPUs, up to eight. They are divided among the log "
             + "directories, and each directory gets at least one.").Used(),
         IntKey("mirror.fetch.max.bytes", "33554432", AtLeast(1024), Low, ReadOnly,

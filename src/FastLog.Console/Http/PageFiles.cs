@@ -26,7 +26,7 @@ internal static class PageFiles
         {
             response.ContentType = "text/plain; charset=utf-8";
             await response.WriteAsync(
-                "This FastLog was built without the console's page. Install Node.js 20.19 or newer and build again.\n"
+                "This FastLog was built without the console's page. Install Node.js 26 and build again.\n"
                 + "The JSON API (/api) and the metrics (/metrics) work without it.\n");
             return;
         }

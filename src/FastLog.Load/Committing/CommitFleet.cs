@@ -53,7 +53,7 @@ internal sealed class CommitFleet(LoadTarget target, CommitSettings settings, Lo
         Task ending = Task.Delay(Timeout.InfiniteTimeSpan, stop.Token);
         if (await Task.WhenAny(drained, ending).ConfigureAwait(false) == ending)
         {
-            await Task.WhenAny(drained, Task.Delay(InterruptedDrain)).ConfigureAwait(false);
+            await drained.WaitAsync(InterruptedDrain).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

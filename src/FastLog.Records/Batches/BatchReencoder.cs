@@ -17,7 +17,8 @@ public sealed class BatchReencoder : IDisposable
     private PooledBufferWriter _packed = new();
     private NativeBufferWriter? _large;
 
-    /// <summary>Whether <see cref="Reencode"/> would wait for other threads, even with a batch of common size.</summary>
+    /// <summary>Whether <see cref="Reencode"/> would wait for other threads, even with a batch of common size.
+    /// </summary>
     public static bool IsBusy => Cpus.CurrentCount == 0;
 
     /// <summary>Packs one batch anew.</summary>

@@ -23,12 +23,7 @@ internal sealed class GzipCodec : SequenceCodec
         ArgumentNullException.ThrowIfNull(destination);
         using BufferWriteStream output = new(destination);
         using GZipStream gzip = level is >= 1 and <= 9
-#if NET9_0_OR_GREATER
             ? new(output, new ZLibCompressionOptions { CompressionLevel = level.Value })
-#else
-            // .NET 8 has no numbered levels. Only the client runs there, and it asks for none.
-            ? throw new PlatformNotSupportedException("a level of gzip needs .NET 9 or later")
-#endif
             : new(output, CompressionLevel.Optimal);
         gzip.Write(source);
 

@@ -41,8 +41,8 @@ public sealed record BatchCheckOptions
     public bool ChecksCrc { get; init; } = true;
 
     /// <summary>
-    /// Whether the records may unpack to more than <see cref="Unpacking.CommonBytesMax"/>. Such checks run one at a time,
-    /// so the caller's thread may wait.
+    /// Whether the records may unpack to more than <see cref="Unpacking.CommonBytesMax"/>. Such checks run one at a
+    /// time, so the caller's thread may wait.
     /// </summary>
     public bool IsLarge { get; init; }
 

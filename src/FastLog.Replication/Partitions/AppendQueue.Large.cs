@@ -90,7 +90,8 @@ public sealed partial class AppendQueue
     {
         try
         {
-            append.Admission = partition.Log.Prepare(append.Records, append.Admission, turn.Reencoder, out var repacked);
+            append.Admission =
+                partition.Log.Prepare(append.Records, append.Admission, turn.Reencoder, out var repacked);
             (turn.Repacked, append.Turn) = (repacked, repacked is null ? null : turn);
         }
         catch (Exception exception) when (partition.TryReportWaiterFault(exception))

@@ -52,7 +52,7 @@ public sealed record LogDirectoryOptions
     public long HistoryBytes { get; init; }
 
     /// <summary>Stands in for the kernel in tests.</summary>
-    internal Gathering.IPageSource? HistorySource { get; init; }
+    internal IPageSource? HistorySource { get; init; }
 
     /// <summary>log.direct.write.enable: whether busy logs may be written past the page cache.</summary>
     public bool IsDirectWriteEnabled { get; init; } = true;

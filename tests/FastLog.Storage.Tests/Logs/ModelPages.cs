@@ -1,5 +1,3 @@
-using FastLog.Storage.Gathering;
-
 namespace FastLog.Storage.Tests.Logs;
 
 /// <summary>Memory for history, whose offers go to a test instead of the kernel.</summary>

@@ -239,16 +239,22 @@ public sealed class DiskTurnTests
     }
 
     [Theory]
-    [InlineData(nameof(BacklogKind.Uploads), 2)]
-    [InlineData(nameof(BacklogKind.Consumers), 1)]
-    public void A_backlog_that_grows_in_steps_keeps_growing(string kind, int urgency)
+    [InlineData(nameof(BacklogKind.Uploads), true, 2)]
+    [InlineData(nameof(BacklogKind.Consumers), false, 1)]
+    [InlineData(nameof(BacklogKind.Consumers), true, 2)]
+    public void A_backlog_that_grows_in_steps_keeps_growing(string kind, bool isHarmNear, int urgency)
     {
-        var trend = Follow(Enum.Parse<BacklogKind>(kind), second => 100 + (10 * second) - (15 * (second / 3)));
+        var trend = Follow(
+            Enum.Parse<BacklogKind>(kind), second => 100 + (10 * second) - (15 * (second / 3)), isHarmNear);
 
         Assert.InRange(trend.GrowingSeconds, 110, 120);
         Assert.InRange(trend.LastingGrowth, 4.5e6, 5.5e6);
         Assert.Equal(urgency, trend.Urgency);
     }
+
+    [Fact]
+    public void A_consumer_in_danger_is_urgent_although_another_one_catches_up() =>
+        Assert.Equal(2, Follow(BacklogKind.Consumers, second => 50_000 - (30 * second)).Urgency);
 
     [Fact]
     public void A_level_backlog_is_urgent_but_does_not_count_as_growing()
@@ -287,12 +293,12 @@ public sealed class DiskTurnTests
     }
 
     /// <summary>Two minutes of a class that always waits for a disk of 100 MB/s.</summary>
-    private static Backlog Follow(BacklogKind kind, Func<int, long> megabytesAt)
+    private static Backlog Follow(BacklogKind kind, Func<int, long> megabytesAt, bool isHarmNear = true)
     {
         var trend = new BacklogTrend(kind);
         for (var second = 1; second <= 120; second++)
         {
-            trend.Note(1_000_000 * megabytesAt(second), second, diskBytesPerSecond: 100e6, second, isHarmNear: true);
+            trend.Note(1_000_000 * megabytesAt(second), second, diskBytesPerSecond: 100e6, second, isHarmNear);
         }
 
         return trend.Current;

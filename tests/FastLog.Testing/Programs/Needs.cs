@@ -21,7 +21,7 @@ public static class Needs
         var isFound = name != program || IsOnPath(name);
         That(isFound && !Unusable.Contains(name) && !Unusable.Contains(program), name switch
         {
-            "node" or "npm" => "Node.js 20.19+ or 22.13+ is missing, or npm ci failed. Install Node.js or micromamba.",
+            "node" or "npm" => "Node.js 26 is missing, or npm ci failed. Install Node.js or micromamba.",
             _ => $"{name} or a package that it needs is missing. Install it; tools/test.sh names Debian's packages.",
         });
     }

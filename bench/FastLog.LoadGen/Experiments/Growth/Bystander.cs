@@ -21,7 +21,7 @@ internal sealed class Bystander(BrokerConnection connection, CancellationToken c
             await AskAsync();
             var waited = Stopwatch.GetElapsedTime(askedAt);
             longest = waited > longest ? waited : longest;
-            await Task.WhenAny(work, Task.Delay(Rest));
+            await work.WaitAsync(Rest).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         while (!work.IsCompleted);
 

@@ -138,8 +138,9 @@ internal sealed class DemoCluster : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _nodes.ForEach(node => node.Stop());
-        var all = Task.WhenAll(_nodes.Select(node => node.Ended));
-        if (await Task.WhenAny(all, Task.Delay(StopTimeMax)).ConfigureAwait(false) != all)
+        Task all = Task.WhenAll(_nodes.Select(node => node.Ended));
+        await all.WaitAsync(StopTimeMax).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!all.IsCompleted)
         {
             _nodes.ForEach(node => node.Kill());
             await all.ConfigureAwait(false);

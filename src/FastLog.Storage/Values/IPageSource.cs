@@ -1,6 +1,6 @@
-namespace FastLog.Storage.Gathering;
+namespace FastLog.Storage;
 
-/// <summary>The memory of a <see cref="HistoryRing"/>.</summary>
+/// <summary>The memory in which a log directory keeps its recent records.</summary>
 public interface IPageSource
 {
     /// <summary>The least that can be offered.</summary>
