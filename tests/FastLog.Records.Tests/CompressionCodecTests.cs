@@ -78,8 +78,7 @@ public class CompressionCodecTests
     [InlineData("gzip")]
     [InlineData("native lz4")]
     [InlineData("managed lz4")]
-    [InlineData("native zstd")]
-    [InlineData("managed zstd")]
+    [InlineData("zstd")]
     public void Streams_in_a_row_are_read_as_one(string name)
     {
         ICompressionCodec codec = TestCodecs.Named(name);
@@ -102,17 +101,28 @@ public class CompressionCodecTests
         byte[] zstd = [0x28, 0xb5, 0x2f, 0xfd, 0xc0, 0x88, 0, 0, 0, 0, 0, 1, 0, 0, 0x19, 0, 0, 1, 2, 3];
         byte[] snappy = [0xff, 0xff, 0xff, 0xff, 0x07, 0x08, 1, 2, 3];
         long before = GC.GetAllocatedBytesForCurrentThread();
-        Assert.Throws<RecordFormatException>(() => TestCodecs.Named("native zstd").Unpack(zstd, int.MaxValue));
-        Assert.Throws<RecordFormatException>(() => TestCodecs.Named("managed zstd").Unpack(zstd, int.MaxValue));
+        Assert.Throws<RecordFormatException>(() => TestCodecs.Named("zstd").Unpack(zstd, int.MaxValue));
         Assert.Throws<RecordFormatException>(() => TestCodecs.Named("snappy").Unpack(snappy, int.MaxValue));
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1 << 20);
     }
 
-    [Theory]
-    [InlineData("native zstd")]
-    [InlineData("managed zstd")]
-    public void Zstd_windows_beyond_128_MiB_are_refused(string name)
+    [Fact]
+    public void Zstd_keeps_to_each_level_that_a_topic_may_have()
     {
+        var (codec, plain) = (TestCodecs.Named("zstd"), new Random(1).PackableBytes(100_000));
+
+        var packed = Array.ConvertAll([-131_072, 0, 3, 22, 3], level => codec.Pack(plain, level));
+
+        Assert.All(packed, one => Assert.Equal(plain, codec.Unpack(one)));
+        Assert.True(packed[0].Length > packed[2].Length && packed[2].Length > packed[3].Length);
+        Assert.Equal(packed[2], packed[1]);
+        Assert.Equal(packed[2], packed[4]);
+    }
+
+    [Fact]
+    public void Zstd_windows_beyond_128_MiB_are_refused()
+    {
+        const string name = "zstd";
         // One raw block of three bytes, and a window of 128 MiB, then one of the next size.
         byte[] frame = [0x28, 0xb5, 0x2f, 0xfd, 0, 0x88, 0x19, 0, 0, 1, 2, 3];
         Assert.Equal([1, 2, 3], TestCodecs.Named(name).Unpack(frame));
@@ -123,8 +133,6 @@ public class CompressionCodecTests
     [Theory]
     [InlineData("native lz4", "managed lz4")]
     [InlineData("managed lz4", "native lz4")]
-    [InlineData("native zstd", "managed zstd")]
-    [InlineData("managed zstd", "native zstd")]
     [Trait("Speed", "Slow")]
     public void Native_and_managed_codecs_read_what_the_other_wrote(string writer, string reader) =>
         Seeded.Run(60, random =>
@@ -246,8 +254,8 @@ public class CompressionCodecTests
     [Fact]
     public void A_library_that_is_absent_or_too_old_is_not_used()
     {
-        Assert.True(NativeCodecLibrary.IsFound("libzstd.so.1", "ZSTD_DCtx_reset"));
-        Assert.False(NativeCodecLibrary.IsFound("libzstd.so.1", "ZSTD_of_the_far_future"));
+        Assert.True(NativeCodecLibrary.IsFound("liblz4.so.1", "LZ4_decompress_safe"));
+        Assert.False(NativeCodecLibrary.IsFound("liblz4.so.1", "LZ4_of_the_far_future"));
         Assert.False(NativeCodecLibrary.IsFound("libno-such-library.so.9", "no_symbol"));
     }
 

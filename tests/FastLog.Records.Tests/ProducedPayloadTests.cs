@@ -64,8 +64,7 @@ public sealed class ProducedPayloadTests
     [Theory]
     [InlineData("native lz4")]
     [InlineData("managed lz4")]
-    [InlineData("native zstd")]
-    [InlineData("managed zstd")]
+    [InlineData("zstd")]
     public void Native_and_managed_codecs_refuse_the_same(string name)
     {
         TestCodecs.NeedLibraries();

@@ -15,7 +15,6 @@ const linkedLicences = { HdrHistogram: "CC0-1.0", "K4os.Compression.LZ4": "MIT",
 const originals = {
   "K4os.Compression.LZ4": "liblz4-1",
   "K4os.Hash.xxHash": "libxxhash0",
-  "ZstdSharp.Port": "libzstd1",
 };
 
 // ParquetSharp's native library has other projects compiled in, and its package has none of their notices.

@@ -26,7 +26,7 @@ unpack_libraries() {
     -o "Dir::State::Lists=$work/lists" -o "Dir::Cache=$work/cache" -o Dir::State::status=/dev/null)
   mkdir -p "$work"/{lists/partial,cache}
   "${apt[@]}" update || echo "some package lists could not be read; trying with the others" >&2
-  (cd "$work/cache" && "${apt[@]}" download libc6 libgcc-s1 libstdc++6 libssl3 libzstd1 liblz4-1)
+  (cd "$work/cache" && "${apt[@]}" download libc6 libgcc-s1 libstdc++6 libssl3 liblz4-1)
   for deb in "$work"/cache/*.deb; do dpkg-deb -x "$deb" "$work/new"; done
   mv "$work/new" "$work/root"
 }

@@ -60,7 +60,6 @@ missing_packages() {
   has openssl || echo openssl openssl
   has strace || echo strace strace
   /usr/bin/python3 -c 'import confluent_kafka' 2>/dev/null || echo python3-confluent-kafka /usr/bin/python3
-  [[ $libraries == *libzstd.so.1* ]] || echo libzstd1
   [[ $libraries == *liblz4.so.1* ]] || echo liblz4-1
 }
 

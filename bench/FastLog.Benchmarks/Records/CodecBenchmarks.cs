@@ -5,8 +5,7 @@ using FastLog.Records;
 namespace FastLog.Benchmarks.Records;
 
 /// <summary>
-/// 64 KiB of JSON through each codec as this machine has it; and through the managed versions of lz4 and zstd, which it has
-/// anyhow.
+/// 64 KiB of JSON through each codec as this machine has it; and through the managed version of lz4, which it has anyhow.
 /// </summary>
 public class CodecBenchmarks
 {
@@ -18,7 +17,6 @@ public class CodecBenchmarks
             .Select(codec => KeyValuePair.Create(codec.Type.ToString(), codec)))
     {
         ["ManagedLz4"] = new Lz4Codec<Lz4Managed>(),
-        ["ManagedZstd"] = new ZstdCodec<ZstdManaged>(),
     };
 
     private readonly PooledBufferWriter _output = new();

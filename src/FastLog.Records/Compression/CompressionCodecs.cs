@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace FastLog.Records;
 
-/// <summary>All codecs, by type. They work on every machine, and lz4 and zstd faster where their native library is.</summary>
+/// <summary>All codecs, by type. They work on every machine, and lz4 faster where its native library is.</summary>
 public static class CompressionCodecs
 {
     // A library is looked for at the first batch in need of it: each takes memory and start-up time.
@@ -12,7 +12,7 @@ public static class CompressionCodecs
         new(new GzipCodec()),
         new(new SnappyCodec()),
         new(() => Lz4Native.IsFound ? new Lz4Codec<Lz4Native>() : new Lz4Codec<Lz4Managed>()),
-        new(() => ZstdNative.IsFound ? new ZstdCodec<ZstdNative>() : new ZstdCodec<ZstdManaged>()),
+        new(new ZstdCodec()),
     ];
 
     /// <summary>Every codec, in the order of their types.</summary>

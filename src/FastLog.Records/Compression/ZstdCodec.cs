@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.IO.Compression;
 
 namespace FastLog.Records;
 
@@ -7,140 +8,103 @@ namespace FastLog.Records;
 /// streaming, so that neither a content size nor a window size in the input is taken on its word:
 /// windows are allocated by zstd but touched only as output fills them.
 /// </summary>
-internal sealed class ZstdCodec<TFunctions> : SequenceCodec
-    where TFunctions : IZstdFunctions
+internal sealed class ZstdCodec : SequenceCodec
 {
     private const int DefaultLevel = 3;
 
+    // Kafka reads windows of up to 128 MiB.
+    private const int WindowLogMax = 27;
+
+    // Their memory lies outside of the heap. Two of each are kept for each CPU, and further threads keep none.
+    private readonly IdleSlots<Encoder> _encoders = new(2 * Environment.ProcessorCount);
+    private readonly IdleSlots<ZstandardDecoder> _decoders = new(2 * Environment.ProcessorCount);
+
     public override CompressionType Type => CompressionType.Zstd;
 
-    public override unsafe void Compress(ReadOnlySpan<byte> source, IBufferWriter<byte> destination, int? level = null)
+    public override void Compress(ReadOnlySpan<byte> source, IBufferWriter<byte> destination, int? level = null)
     {
         ArgumentNullException.ThrowIfNull(destination);
-        ZstdCompressionContext<TFunctions> context = IdleContext<ZstdCompressionContext<TFunctions>>.Take();
-        nuint bound = TFunctions.CompressBound((nuint)source.Length);
-        Span<byte> output = destination.GetSpan(checked((int)bound));
-        nuint written;
-        fixed (byte* from = source, to = output)
+        var output = destination.GetSpan(checked((int)ZstandardEncoder.GetMaxCompressedLength(source.Length)));
+        var encoder = TakeEncoder(level ?? DefaultLevel);
+        var status = encoder.Zstd.Compress(source, output, out _, out var written, isFinalBlock: true);
+        encoder.Zstd.Reset();
+        if (!_encoders.TryKeep(encoder))
         {
-            written = TFunctions.Compress(context.Pointer, to, (nuint)output.Length, from, (nuint)source.Length, level ?? DefaultLevel);
+            encoder.Zstd.Dispose();
         }
 
-        IdleContext<ZstdCompressionContext<TFunctions>>.Return(context);
-        Invariant.Check(TFunctions.IsError(written) == 0, "zstd packs anything into a buffer of the bound's size.");
-        destination.Advance((int)written);
+        Invariant.Check(status == OperationStatus.Done, "zstd packs anything into a buffer of the bound's size.");
+        destination.Advance(written);
     }
 
     public override void Decompress(in ReadOnlySequence<byte> source, IBufferWriter<byte> destination, int sizeMaxBytes)
     {
-        BoundedOutput output = new(destination, sizeMaxBytes);
-        ZstdDecompressionContext<TFunctions> context = IdleContext<ZstdDecompressionContext<TFunctions>>.Take();
-        bool isFrameOpen = true;
+        var output = new BoundedOutput(destination, sizeMaxBytes);
+        var decoder = _decoders.Take() ?? new ZstandardDecoder(WindowLogMax);
+        var (status, isSound) = (OperationStatus.NeedMoreData, false);
         try
         {
-            context.Reset();
-            foreach (ReadOnlyMemory<byte> segment in source)
+            foreach (var segment in source)
             {
-                DecompressSegment(context, segment.Span, ref output, ref isFrameOpen);
+                status = Decompress(decoder, segment.Span, ref output, status);
             }
+
+            isSound = status == OperationStatus.Done;
+        }
+        catch (Exception exception) when (exception is IOException or InvalidDataException)
+        {
+            throw new RecordFormatException("A zstd frame needs a dictionary, or a window above 128 MiB.");
         }
         finally
         {
-            Keep(context);
+            // A decoder has touched as much of its window as it has written.
+            if (!isSound || sizeMaxBytes - output.LeftBytes > Unpacking.KeptBytesMax || !_decoders.TryKeep(decoder))
+            {
+                decoder.Dispose();
+            }
         }
 
-        if (isFrameOpen)
+        if (!isSound)
         {
             throw new RecordFormatException("A zstd frame is truncated.");
         }
     }
 
-    private static unsafe void DecompressSegment(
-        ZstdDecompressionContext<TFunctions> context, ReadOnlySpan<byte> segment, ref BoundedOutput output, ref bool isFrameOpen)
+    private static OperationStatus Decompress(
+        ZstandardDecoder decoder, ReadOnlySpan<byte> input, ref BoundedOutput output, OperationStatus status)
     {
-        fixed (byte* from = segment)
+        while (!input.IsEmpty || status == OperationStatus.DestinationTooSmall)
         {
-            ZstdInput input = new() { Source = from, Size = (nuint)segment.Length };
-            bool isOutputFull = false;
-            while (input.Position < input.Size || (isOutputFull && isFrameOpen))
+            status = decoder.Decompress(input, output.GetSpan(), out var consumed, out var written);
+            if (status == OperationStatus.InvalidData)
             {
-                Span<byte> chunk = output.GetSpan();
-                nuint hint;
-                int written;
-                fixed (byte* to = chunk)
-                {
-                    ZstdOutput part = new() { Destination = to, Size = (nuint)chunk.Length };
-                    hint = TFunctions.DecompressStream(context.Pointer, &part, &input);
-                    written = (int)part.Position;
-                }
-
-                if (TFunctions.IsError(hint) != 0)
-                {
-                    throw new RecordFormatException("A zstd frame is corrupt.");
-                }
-
-                isOutputFull = written == chunk.Length;
-                isFrameOpen = hint != 0;
-                output.Advance(written);
+                throw new RecordFormatException("A zstd frame is corrupt.");
             }
+
+            if (status == OperationStatus.Done)
+            {
+                // Another frame may follow.
+                decoder.Reset();
+            }
+
+            input = input[consumed..];
+            output.Advance(written);
         }
+
+        return status;
     }
 
-    private static void Keep(ZstdDecompressionContext<TFunctions> context)
+    private Encoder TakeEncoder(int level)
     {
-        // A frame with a large window lets the context grow.
-        if (context.SizeInBytes > Unpacking.KeptBytesMax)
+        var idle = _encoders.Take();
+        if (idle?.Level == level)
         {
-            context.Dispose();
-            return;
+            return idle;
         }
 
-        IdleContext<ZstdDecompressionContext<TFunctions>>.Return(context);
-    }
-}
-
-/// <summary>A ZSTD_CCtx.</summary>
-internal sealed class ZstdCompressionContext<TFunctions> : NativeContext
-    where TFunctions : IZstdFunctions
-{
-    public ZstdCompressionContext()
-    {
-        SetHandle(TFunctions.CreateCompressionContext());
-        if (IsInvalid)
-        {
-            throw new InsufficientMemoryException("zstd found no memory for a compression context.");
-        }
+        idle?.Zstd.Dispose();
+        return new(level, new ZstandardEncoder(level));
     }
 
-    protected override bool ReleaseHandle()
-    {
-        TFunctions.FreeCompressionContext(handle);
-        return true;
-    }
-}
-
-/// <summary>A ZSTD_DCtx.</summary>
-internal sealed class ZstdDecompressionContext<TFunctions> : NativeContext
-    where TFunctions : IZstdFunctions
-{
-    public ZstdDecompressionContext()
-    {
-        SetHandle(TFunctions.CreateDecompressionContext());
-        if (IsInvalid)
-        {
-            throw new InsufficientMemoryException("zstd found no memory for a decompression context.");
-        }
-    }
-
-    /// <summary>Native memory held.</summary>
-    public long SizeInBytes => (long)TFunctions.SizeOfDecompressionContext(handle);
-
-    /// <summary>Makes ready for a new frame, whatever became of the last.</summary>
-    public void Reset() => TFunctions.ResetDecompressionContext(handle, ZstdReset.SessionOnly);
-
-    protected override bool ReleaseHandle()
-    {
-        TFunctions.FreeDecompressionContext(handle);
-        return true;
-    }
+    private sealed record Encoder(int Level, ZstandardEncoder Zstd);
 }

@@ -39,7 +39,7 @@ public sealed class PackageTests
         Assert.True(File.Exists(Path.Combine(folder.Path, $"fastlog-{build.Split('+')[0]}.tgz")));
         var components = await File.ReadAllTextAsync(Path.Combine(folder.Path, "components.cdx.json"));
         Assert.All(
-            [build, "pkg:nuget/ZstdSharp.Port@", "pkg:npm/preact@"],
+            [build, "pkg:nuget/Snappier@", "pkg:npm/preact@"],
             (string part) => Assert.Contains(part, components, StringComparison.Ordinal));
 
         var (fastlog, port) = (Path.Combine(root, "usr/bin/fastlog"), LoopbackPort.Free());

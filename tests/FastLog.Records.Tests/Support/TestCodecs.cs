@@ -4,7 +4,7 @@ namespace FastLog.Records.Tests;
 
 /// <summary>
 /// Every codec, and of those with a native library both versions: whichever a machine uses, it does the same. Needs
-/// liblz4 and libzstd.
+/// liblz4.
 /// </summary>
 internal static class TestCodecs
 {
@@ -15,8 +15,7 @@ internal static class TestCodecs
         ["snappy"] = CompressionCodecs.For(CompressionType.Snappy),
         ["native lz4"] = new Lz4Codec<Lz4Native>(),
         ["managed lz4"] = new Lz4Codec<Lz4Managed>(),
-        ["native zstd"] = new ZstdCodec<ZstdNative>(),
-        ["managed zstd"] = new ZstdCodec<ZstdManaged>(),
+        ["zstd"] = CompressionCodecs.For(CompressionType.Zstd),
     };
 
     public static IEnumerable<string> Names => ByName.Keys;
@@ -26,11 +25,7 @@ internal static class TestCodecs
     public static ICompressionCodec Named(string name) => ByName[name];
 
     /// <summary>Call it outside of a property, which would report the skip as a failure.</summary>
-    public static void NeedLibraries()
-    {
-        Needs.Library("liblz4.so.1", "liblz4-1");
-        Needs.Library("libzstd.so.1", "libzstd1");
-    }
+    public static void NeedLibraries() => Needs.Library("liblz4.so.1", "liblz4-1");
 
     public static byte[] Pack(this ICompressionCodec codec, ReadOnlySpan<byte> plain, int? level = null)
     {

@@ -53,7 +53,7 @@ done
 expect "nc finds the port" "*succeeded*" inside nc -vz 127.0.0.1 9092
 expect "the other images' data folders are writable" "" inside touch /var/lib/kafka/data/file /bitnami/kafka/file
 expect "it has Kerberos" "*libgssapi_krb5.so.2*" inside /sbin/ldconfig -p
-expect "it has the notices" "*Arrow's NOTICE.txt*ZstdSharp*preact*" \
+expect "it has the notices" "*Arrow's NOTICE.txt*Snappier*preact*" \
   inside cat /opt/fastlog/share/fastlog/THIRD-PARTY-NOTICES.txt
 stop
 expect "SIGTERM stops it cleanly" "*Stopped cleanly*" cat "$scratch/server.log"
