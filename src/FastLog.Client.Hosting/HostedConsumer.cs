@@ -30,17 +30,7 @@ internal sealed class HostedConsumer<TKey, TValue, THandler>(
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
         var dispatcher = new RecordDispatcher(
             consumer, (record, attempts) => AttemptAsync(record, attempts, stoppingToken), ending);
-        try
-        {
-            await dispatcher.RunAsync(topics).ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is not OperationCanceledException || !stoppingToken.IsCancellationRequested)
-        {
-            // The host logs the exception and stops, but with exit code 0, after which no supervisor restarts it.
-            services.GetService<IHostApplicationLifetime>()?.ApplicationStopping
-                .Register(static () => Environment.ExitCode = Environment.ExitCode == 0 ? 1 : Environment.ExitCode);
-            throw;
-        }
+        await dispatcher.RunAsync(topics).ConfigureAwait(false);
     }
 
     /// <summary>Gives null when the record is finished, or else the pause before its next attempt.</summary>

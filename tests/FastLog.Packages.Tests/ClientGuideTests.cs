@@ -44,7 +44,7 @@ public sealed class ClientGuideTests(PackageFeed feed)
         project.Environment["Kafka__Consumer__group_id"] = "failing";
         project.Environment["Kafka__auto_offset_reset"] = "none";
         var failure = await Assert.ThrowsAsync<TrueException>(() => project.DotnetAsync(project.AssemblyPath));
-        Assert.Matches("(?s)exit code 1\n.*there is no offset reset", failure.Message);
+        Assert.Matches("(?s)exit code 134\n.*there is no offset reset", failure.Message);
     }
 
     [Fact]

@@ -21,7 +21,7 @@ internal sealed class PoolTrap
     private static readonly Func<object?, object?> Exchange = CompileExchange();
 
     private static readonly Action<Task, Thread> ExecuteTask =
-        typeof(Task).GetMethod("ExecuteFromThreadPool", Any)!.CreateDelegate<Action<Task, Thread>>();
+        typeof(Task).GetMethod("ExecuteDirectly", Any)!.CreateDelegate<Action<Task, Thread>>();
 
     // Its constructor would tell the pool, whose threads would then steal the work.
     private readonly object _locals = RuntimeHelpers.GetUninitializedObject(Locals);
