@@ -47,6 +47,7 @@ public sealed class DiskIntake(DiskExecutor disk, TimerWheel wheel, IntakeWindow
             }
 
             _loans.AddLast(loan.Node);
+            loan.Writer.LoansCount++;
             _shares.Borrow(loan.Writer, loan.Bytes);
             LookLater();
         }
@@ -94,6 +95,7 @@ public sealed class DiskIntake(DiskExecutor disk, TimerWheel wheel, IntakeWindow
 
             _isScheduled = false;
             Resize();
+            _shares.ExcuseIdle(nowMs);
             LookLater();
         }
     }
@@ -104,6 +106,10 @@ public sealed class DiskIntake(DiskExecutor disk, TimerWheel wheel, IntakeWindow
     {
         _loans.Remove(loan.Node);
         _shares.Repay(loan.Bytes);
+        if (--loan.Writer.LoansCount == 0 && loan.Writer.IsHeld)
+        {
+            _shares.NoteIdle(loan.Writer, wheel.ElapsedMs());
+        }
     }
 
     private void LookLater()

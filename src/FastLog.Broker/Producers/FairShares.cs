@@ -10,9 +10,14 @@ public sealed class FairShares
     /// <summary>A producer with five batches of 16 KB in flight is not worth holding, even among thousands.</summary>
     private const long ShareBytesMin = 128 * 1024;
 
+    /// <summary>Among thousands of writers, one large request takes so long to pay off that the next would time out.
+    /// </summary>
+    private const int IdleHoldMsMax = 2_000;
+
     // Both are in order of PaidOffAt as it was when a writer entered. One that has borrowed since enters again.
     private readonly PriorityQueue<Writer, double> _debtors = new();
     private readonly PriorityQueue<Writer, double> _held = new();
+    private readonly Queue<(Writer Writer, long SinceMs)> _idle = [];
 
     /// <summary>What a writer would have been paid that has been in debt since the disk was last idle.</summary>
     private double _paidBytes;
@@ -37,6 +42,13 @@ public sealed class FairShares
         {
             writer.IsInDebt = true;
             _debtors.Enqueue(writer, writer.PaidOffAt);
+        }
+
+        writer.IdleSinceMs = null;
+        if (writer.IsExcused)
+        {
+            writer.IsExcused = false;
+            writer.OnHeld();
         }
 
         if (!writer.IsHeld && _owedBytes > _windowBytes && ExceedsShare(writer.PaidOffAt))
@@ -71,6 +83,29 @@ public sealed class FairShares
         _paidBytes = _debtors.Count == 0 ? 0 : _paidBytes;
     }
 
+    /// <summary>None of a writer's own bytes wait for the disk any more.</summary>
+    public void NoteIdle(Writer writer, long nowMs)
+    {
+        if (writer.IsHeld)
+        {
+            writer.IdleSinceMs = nowMs;
+            _idle.Enqueue((writer, nowMs));
+        }
+    }
+
+    /// <summary>Lets each writer that has been idle for long send one more request. Its debt stays.</summary>
+    public void ExcuseIdle(long nowMs)
+    {
+        while (_idle.TryPeek(out var idle) && (nowMs - idle.SinceMs >= IdleHoldMsMax || !IsAnyHeld))
+        {
+            if (_idle.Dequeue().Writer is { IsHeld: true } writer && writer.IdleSinceMs == idle.SinceMs)
+            {
+                (writer.IsExcused, writer.IdleSinceMs) = (true, null);
+                writer.OnReleased();
+            }
+        }
+    }
+
     private static bool TryTakeFirst(PriorityQueue<Writer, double> writers, double enteredWith)
     {
         var first = writers.Dequeue();
@@ -92,18 +127,31 @@ public sealed class FairShares
         {
             if (TryTakeFirst(_held, paidOffAt))
             {
-                first.IsHeld = false;
-                first.OnReleased();
+                var isWaiting = !first.IsExcused;
+                (first.IsHeld, first.IsExcused, first.IdleSinceMs) = (false, false, null);
+                if (isWaiting)
+                {
+                    first.OnReleased();
+                }
             }
         }
     }
 
-    /// <summary>One source of writes. Only <see cref="FairShares"/> sets its properties.</summary>
+    /// <summary>One source of writes. Only <see cref="FairShares"/> and its owner set its properties.</summary>
     public abstract class Writer
     {
         public bool IsHeld { get; set; }
 
+        /// <summary>It counts as held, but may send one request.</summary>
+        public bool IsExcused { get; set; }
+
         public bool IsInDebt { get; set; }
+
+        /// <summary>How many of its requests wait for the disk.</summary>
+        public int LoansCount { get; set; }
+
+        /// <summary>Since when it has been held although none does; otherwise null.</summary>
+        public long? IdleSinceMs { get; set; }
 
         /// <summary>The paid bytes at which its debt ends.</summary>
         public double PaidOffAt { get; set; }

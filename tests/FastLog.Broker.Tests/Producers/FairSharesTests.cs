@@ -39,6 +39,30 @@ public sealed class FairSharesTests
     }
 
     [Fact]
+    public void A_large_request_among_thousands_of_modest_writers_holds_its_sender_for_two_seconds_at_most()
+    {
+        var large = new Sender(1_000_000, 1);
+        Enumerable.Range(0, 4_000).ToList().ForEach(_ => _shares.Borrow(new Sender(100_000, 1), 100_000));
+        _shares.Borrow(large, large.RequestBytes);
+        _shares.Repay(large.RequestBytes);
+        _shares.NoteIdle(large, nowMs: 0);
+
+        _shares.ExcuseIdle(nowMs: 1_999);
+        Assert.Equal(1, large.MutesCount);
+        _shares.ExcuseIdle(nowMs: 2_000);
+        Assert.Equal(0, large.MutesCount);
+
+        _shares.Borrow(large, large.RequestBytes);
+        _shares.ExcuseIdle(nowMs: 10_000);
+        Assert.Equal(1, large.MutesCount);
+
+        _shares.NoteIdle(large, nowMs: 10_000);
+        _shares.ExcuseIdle(nowMs: 12_000);
+        _shares.Resize(long.MaxValue);
+        Assert.Equal((0, false), (large.MutesCount, large.IsHeld));
+    }
+
+    [Fact]
     public void Nobody_is_held_while_the_window_has_room()
     {
         Sender[] senders = [new(700_000, 5), new(16_000, 5), new(100, 1)];
