@@ -95,7 +95,7 @@ public sealed class DiskIntake(DiskExecutor disk, TimerWheel wheel, IntakeWindow
 
             _isScheduled = false;
             Resize();
-            _shares.ExcuseIdle(nowMs);
+            _shares.ForgiveIdle(nowMs);
             LookLater();
         }
     }

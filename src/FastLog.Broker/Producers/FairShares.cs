@@ -12,7 +12,7 @@ public sealed class FairShares
 
     /// <summary>Among thousands of writers, one large request takes so long to pay off that the next would time out.
     /// </summary>
-    private const int IdleHoldMsMax = 2_000;
+    private const int IdleHoldMsMax = 1_000;
 
     // Both are in order of PaidOffAt as it was when a writer entered. One that has borrowed since enters again.
     private readonly PriorityQueue<Writer, double> _debtors = new();
@@ -45,12 +45,6 @@ public sealed class FairShares
         }
 
         writer.IdleSinceMs = null;
-        if (writer.IsExcused)
-        {
-            writer.IsExcused = false;
-            writer.OnHeld();
-        }
-
         if (!writer.IsHeld && _owedBytes > _windowBytes && ExceedsShare(writer.PaidOffAt))
         {
             writer.IsHeld = true;
@@ -93,14 +87,16 @@ public sealed class FairShares
         }
     }
 
-    /// <summary>Lets each writer that has been idle for long send one more request. Its debt stays.</summary>
-    public void ExcuseIdle(long nowMs)
+    /// <summary>Ends the debt of each writer that has been held for long, although it is idle.</summary>
+    public void ForgiveIdle(long nowMs)
     {
         while (_idle.TryPeek(out var idle) && (nowMs - idle.SinceMs >= IdleHoldMsMax || !IsAnyHeld))
         {
             if (_idle.Dequeue().Writer is { IsHeld: true } writer && writer.IdleSinceMs == idle.SinceMs)
             {
-                (writer.IsExcused, writer.IdleSinceMs) = (true, null);
+                _debtors.Remove(writer, out _, out _);
+                _held.Remove(writer, out _, out _);
+                (writer.IsHeld, writer.IsInDebt) = (false, false);
                 writer.OnReleased();
             }
         }
@@ -127,12 +123,8 @@ public sealed class FairShares
         {
             if (TryTakeFirst(_held, paidOffAt))
             {
-                var isWaiting = !first.IsExcused;
-                (first.IsHeld, first.IsExcused, first.IdleSinceMs) = (false, false, null);
-                if (isWaiting)
-                {
-                    first.OnReleased();
-                }
+                first.IsHeld = false;
+                first.OnReleased();
             }
         }
     }
@@ -142,15 +134,12 @@ public sealed class FairShares
     {
         public bool IsHeld { get; set; }
 
-        /// <summary>It counts as held, but may send one request.</summary>
-        public bool IsExcused { get; set; }
-
         public bool IsInDebt { get; set; }
 
         /// <summary>How many of its requests wait for the disk.</summary>
         public int LoansCount { get; set; }
 
-        /// <summary>Since when it has been held although none does; otherwise null.</summary>
+        /// <summary>Since when none does, if it was held then; otherwise null.</summary>
         public long? IdleSinceMs { get; set; }
 
         /// <summary>The paid bytes at which its debt ends.</summary>

@@ -39,7 +39,7 @@ public sealed class FairSharesTests
     }
 
     [Fact]
-    public void A_large_request_among_thousands_of_modest_writers_holds_its_sender_for_two_seconds_at_most()
+    public void A_large_request_among_thousands_of_modest_writers_holds_its_sender_for_a_second_at_most()
     {
         var large = new Sender(1_000_000, 1);
         Enumerable.Range(0, 4_000).ToList().ForEach(_ => _shares.Borrow(new Sender(100_000, 1), 100_000));
@@ -47,19 +47,15 @@ public sealed class FairSharesTests
         _shares.Repay(large.RequestBytes);
         _shares.NoteIdle(large, nowMs: 0);
 
-        _shares.ExcuseIdle(nowMs: 1_999);
+        _shares.ForgiveIdle(nowMs: 999);
         Assert.Equal(1, large.MutesCount);
-        _shares.ExcuseIdle(nowMs: 2_000);
+        _shares.ForgiveIdle(nowMs: 1_000);
+        _shares.Borrow(large, 100);
         Assert.Equal(0, large.MutesCount);
 
         _shares.Borrow(large, large.RequestBytes);
-        _shares.ExcuseIdle(nowMs: 10_000);
+        _shares.ForgiveIdle(nowMs: 10_000);
         Assert.Equal(1, large.MutesCount);
-
-        _shares.NoteIdle(large, nowMs: 10_000);
-        _shares.ExcuseIdle(nowMs: 12_000);
-        _shares.Resize(long.MaxValue);
-        Assert.Equal((0, false), (large.MutesCount, large.IsHeld));
     }
 
     [Fact]
