@@ -43,7 +43,6 @@ public sealed class DiskDevice
     private DiskPlan _plan;
     private CommitLoad _commitLoad;
     private volatile Readers _cachedFrom;
-    private volatile bool _areRequestsScarce;
     private long _movedBytes;
     private double _advancedAt;
     private double _quietAt;
@@ -79,8 +78,8 @@ public sealed class DiskDevice
     /// <summary>The plan's <see cref="DiskPlan.CachedFrom"/>, without a lock, because every append asks.</summary>
     public Readers CachedFrom => _cachedFrom;
 
-    /// <summary>The same for <see cref="DiskPlan.AreRequestsScarce"/>.</summary>
-    public bool AreRequestsScarce => _areRequestsScarce;
+    /// <summary>Whether the second request that a commit through the page cache takes would be missed.</summary>
+    public bool AreRequestsScarce => _cachedFrom > Readers.Late;
 
     /// <summary>The bytes that the device has read and written since the directory was opened.</summary>
     public long MovedBytes => Volatile.Read(ref _movedBytes);
@@ -343,7 +342,7 @@ public sealed class DiskDevice
     {
         var load = _load with { ProbeRequests = _meter.ProbeRequests, RoundFactor = _meter.RoundFactor };
         _plan = DiskPlan.Of(_meter.Limit, load, _backlogs, _settings, _plan);
-        (_cachedFrom, _areRequestsScarce) = (_plan.CachedFrom, _plan.AreRequestsScarce);
+        _cachedFrom = _plan.CachedFrom;
     }
 
     private T Read<T>(Func<DiskDevice, T> read)

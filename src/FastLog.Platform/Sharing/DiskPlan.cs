@@ -22,9 +22,6 @@ public readonly record struct DiskPlan
     /// </summary>
     private const double GainMin = 0.1;
 
-    /// <summary>Producers that need more of the device than this cannot spare requests for a late reader.</summary>
-    private const double CachingShareMax = 0.8;
-
     /// <summary>The time that the device needs for a round, if its latency is short.</summary>
     private const double ShortRoundSeconds = 0.006;
 
@@ -66,9 +63,6 @@ public readonly record struct DiskPlan
 
     /// <summary>The part of the limit that background work leaves to commits.</summary>
     public DiskLimit ForCommits { get; private init; }
-
-    /// <summary>Whether the second request that a commit through the page cache takes would be missed.</summary>
-    public bool AreRequestsScarce { get; private init; }
 
     /// <summary>Logs with these readers or later ones are written through the page cache, all others directly.
     /// </summary>
@@ -139,8 +133,7 @@ public readonly record struct DiskPlan
             HasWholeRounds = areSyncsDear && !hasNeighbours,
             LateSeconds = Math.Max(shortSeconds, LateLatencies * load.LatencySeconds) + (2 * takenSeconds),
             ForCommits = needs.LeftByBackground,
-            AreRequestsScarce = areRequestsScarce,
-            CachedFrom = areRequestsScarce ? ChooseCached(needs, backlogs, settings)
+            CachedFrom = areRequestsScarce ? ChooseCached(backlogs, settings)
                 : isRateHigh ? Readers.Late : Readers.AtTail,
             IsRateHigh = isRateHigh,
             WriteOutBytes = ChooseWriteOut(rate, usable, load, takenSeconds),
@@ -180,21 +173,20 @@ public readonly record struct DiskPlan
 
     /// <summary>
     /// Whose records keep their copy in the page cache on a full disk, although that takes requests. The copy saves a
-    /// read only if it is still there when the reader comes, and a late consumer must not cost producers their rate.
+    /// read only if it is still there when the reader comes. Late consumers have the tail cache's history instead.
     /// </summary>
-    private static Readers ChooseCached(in Needs needs, ReadOnlySpan<Backlog> backlogs, DiskSettings settings)
+    private static Readers ChooseCached(ReadOnlySpan<Backlog> backlogs, DiskSettings settings)
     {
-        var (isTaskNear, isReaderNear) = (true, true);
         foreach (var backlog in backlogs)
         {
-            var fits = backlog.SizeInBytes <= settings.PageCacheBytes;
-            isTaskNear &= fits || backlog.Kind is not (BacklogKind.Uploads or BacklogKind.Compaction);
-            isReaderNear &= fits || backlog.Kind is not (BacklogKind.Consumers or BacklogKind.Followers);
+            if (backlog.Kind is BacklogKind.Uploads or BacklogKind.Compaction
+                && backlog.SizeInBytes > settings.PageCacheBytes)
+            {
+                return Readers.Nobody;
+            }
         }
 
-        return isReaderNear && needs.LeastShare(beside: default, isCached: true) <= CachingShareMax
-            ? Readers.Late
-            : isTaskNear ? Readers.BackgroundTask : Readers.Nobody;
+        return Readers.BackgroundTask;
     }
 
     /// <summary>What a load needs of a limit, in each of the ways that it can be written.</summary>
@@ -225,12 +217,12 @@ public readonly record struct DiskPlan
 
         /// <summary>The share of the limit that producers and other work need, with the best use of the journal.
         /// </summary>
-        public double LeastShare(DiskCost beside, bool isCached = false)
+        public double LeastShare(DiskCost beside)
         {
             var commitBytes = Load.SmallCommits > 0 ? Load.SmallBytes / Load.SmallCommits : 0;
             var once = commitBytes < Scale.MovedCommitBytesMin
                 ? Journaled
-                : DiskCost.ToSegment(commitBytes, Scale, isCached) * (Load.SmallBytes / commitBytes);
+                : DiskCost.ToSegment(commitBytes, Scale, isCached: false) * (Load.SmallBytes / commitBytes);
             return DiskCost.LeastShare(beside + Large + Journaled, beside + Large + once, Limit);
         }
     }

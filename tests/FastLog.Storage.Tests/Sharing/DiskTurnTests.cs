@@ -175,19 +175,19 @@ public sealed class DiskTurnTests
     }
 
     [Theory]
-    [InlineData(40, 1e9, nameof(Readers.Late))]
-    [InlineData(80, 1e9, nameof(Readers.BackgroundTask))]
-    [InlineData(40, 1e11, nameof(Readers.BackgroundTask))]
-    public void A_full_disk_caches_for_a_late_reader_that_is_near_unless_producers_need_the_requests(
-        int megabytes, double backlogBytes, string cachedFrom)
+    [InlineData(nameof(BacklogKind.Consumers), 1e11, nameof(Readers.BackgroundTask))]
+    [InlineData(nameof(BacklogKind.Uploads), 1e9, nameof(Readers.BackgroundTask))]
+    [InlineData(nameof(BacklogKind.Uploads), 1e11, nameof(Readers.Nobody))]
+    public void A_full_disk_caches_only_for_uploads_and_compaction_and_only_while_they_are_near(
+        string kind, double backlogBytes, string cachedFrom)
     {
         var load = new DiskLoad
         {
-            SmallBytes = megabytes * 1e6,
-            SmallCommits = megabytes * 60,
+            SmallBytes = 40e6,
+            SmallCommits = 2_400,
             BackgroundBytes = 40e6,
         };
-        Backlog late = new(BacklogKind.Consumers) { SizeInBytes = (long)backlogBytes, BusyShare = 1 };
+        Backlog late = new(Enum.Parse<BacklogKind>(kind)) { SizeInBytes = (long)backlogBytes, BusyShare = 1 };
         Backlog unread = new(BacklogKind.Retention) { SizeInBytes = 100_000_000_000 };
         var settings = DiskSettings.Default with { PageCacheBytes = 10_000_000_000 };
 
