@@ -109,6 +109,11 @@ formatter_findings() {
   local output code
   output=$("$@" --verify-no-changes 2>&1)
   code=$?
+  # Beside the tests, the formatter now and then fails to load a project. A lasting cause shows again, and counts.
+  if grep -q 'loading the workspace' <<<"$output"; then
+    output=$("$@" --verify-no-changes 2>&1)
+    code=$?
+  fi
   if [ "$code" -ne 0 ] && ! { [ "$code" -eq 2 ] && grep -q '\.cs([0-9,]*): ' <<<"$output"; }; then
     printf '%s\ndotnet format failed with exit code %d\n' "$output" "$code"
     return
