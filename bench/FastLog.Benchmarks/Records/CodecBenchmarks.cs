@@ -5,7 +5,8 @@ using FastLog.Records;
 namespace FastLog.Benchmarks.Records;
 
 /// <summary>
-/// 64 KiB of JSON through each codec as this machine has it; and through the managed version of lz4, which it has anyhow.
+/// 64 KiB of JSON through each codec as this machine has it; and through the managed version of lz4, which it has
+/// anyhow.
 /// </summary>
 public class CodecBenchmarks
 {

@@ -178,6 +178,8 @@ public sealed class DiskTurnTests
     [InlineData(nameof(BacklogKind.Consumers), 1e11, nameof(Readers.BackgroundTask))]
     [InlineData(nameof(BacklogKind.Uploads), 1e9, nameof(Readers.BackgroundTask))]
     [InlineData(nameof(BacklogKind.Uploads), 1e11, nameof(Readers.Nobody))]
+    [InlineData(nameof(BacklogKind.Compaction), 1e9, nameof(Readers.BackgroundTask))]
+    [InlineData(nameof(BacklogKind.Compaction), 1e11, nameof(Readers.Nobody))]
     public void A_full_disk_caches_only_for_uploads_and_compaction_and_only_while_they_are_near(
         string kind, double backlogBytes, string cachedFrom)
     {
