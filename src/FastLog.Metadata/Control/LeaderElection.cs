@@ -63,15 +63,15 @@ internal sealed class LeaderElection
             ?? Logs.FindWhole(Holders, Unsynced, IsOffline, Floor, FindAwaited());
 
         bool IsOffline(int id) => CandidateOf(id).Presence is Presence.Offline or Presence.Damaged;
-
-        int[] FindAwaited() => Array.FindAll(Replicas, id =>
-            !MayBeUnclean && CandidateOf(id) is { Reports: true, Presence: Presence.Away or Presence.Available });
     }
+
+    private int[] FindAwaited() => Array.FindAll(Replicas, id =>
+        !MayBeUnclean && CandidateOf(id) is { Reports: true, Presence: Presence.Away or Presence.Available });
 
     // A damaged holder may have had more than all others, so only an operator goes on without it.
     private Elected? FindBestLeft()
     {
-        if (Unsynced.Length == 0 || Logs.FindBestLeft(Holders, Floor) is not var (best, reachesFloor))
+        if (Unsynced.Length == 0 || Logs.FindBestLeft(Holders, Floor, FindAwaited()) is not var (best, reachesFloor))
         {
             return null;
         }

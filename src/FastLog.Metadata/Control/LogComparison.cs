@@ -13,7 +13,7 @@ namespace FastLog.Metadata.Control;
 internal readonly struct LogComparison(int[] replicas, Func<int, ReplicaReport?> reportOf)
 {
     // Kafka's default session, which a broker that crashed has to wait out there in any case.
-    private const int LoneWaitMsMax = 9_000;
+    private const int WaitMsMax = 9_000;
 
     /// <summary>A replica with every committed record; null while none is known to have them.</summary>
     /// <param name="holders">The replicas that were given every committed record.</param>
@@ -34,7 +34,7 @@ internal readonly struct LogComparison(int[] replicas, Func<int, ReplicaReport?>
         }
 
         // A replica that was catching up may have copied an end that the only holder has lost.
-        if (holders.Length == 1 && !HaveReported(awaited) && report(longest)!.Value.WaitedMs < LoneWaitMsMax)
+        if (holders.Length == 1 && StillWait(holders, awaited))
         {
             return null;
         }
@@ -44,13 +44,15 @@ internal readonly struct LogComparison(int[] replicas, Func<int, ReplicaReport?>
     }
 
     /// <summary>
-    /// The replica with the most that is left, where no log proves anything. Null while a holder is away; and when
-    /// records are known to be missing, while any replica is, since it may have them.
+    /// The replica with the most that is left, where no log proves anything. Null while a holder is away. Any other
+    /// replica may have what all holders have lost: it is awaited for a while, and for ever when records are known to
+    /// be missing.
     /// </summary>
     /// <param name="holders">The replicas that were given every committed record.</param>
     /// <param name="floor">What a holder has at least, if it is whole.</param>
+    /// <param name="awaited">The replicas whose reports the holders wait for, but not for long.</param>
     /// <returns>The replica, and whether it is known to have what was committed up to the floor.</returns>
-    public (int Id, bool ReachesFloor)? FindBestLeft(int[] holders, LogEnd floor)
+    public (int Id, bool ReachesFloor)? FindBestLeft(int[] holders, LogEnd floor, int[] awaited)
     {
         if (!HaveReported(holders) || FindLongest(holders.Contains) is not { } longest)
         {
@@ -60,7 +62,7 @@ internal readonly struct LogComparison(int[] replicas, Func<int, ReplicaReport?>
         var (report, best) = (reportOf, FindBeyond(longest, hasLedAlone: false));
         if (!EndOf(best).IsBelow(floor))
         {
-            return (best, true);
+            return StillWait(holders, awaited) ? null : (best, true);
         }
 
         if (!HaveReported(replicas))
@@ -94,6 +96,10 @@ internal readonly struct LogComparison(int[] replicas, Func<int, ReplicaReport?>
 
         return longest;
     }
+
+    // The time counts from the last holder's return, since the others are likely to come back with it.
+    private bool StillWait(int[] holders, int[] awaited) =>
+        !HaveReported(awaited) && holders.Select(reportOf).Any(report => report?.WaitedMs < WaitMsMax);
 
     private int FindBeyond(int holder, bool hasLedAlone)
     {

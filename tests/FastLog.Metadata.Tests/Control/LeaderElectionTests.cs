@@ -27,7 +27,33 @@ public sealed class LeaderElectionTests
     [Fact]
     public void A_replica_that_is_away_may_know_of_a_loss_of_unsynced_logs() => Assert.Equal(
         new(2, IsClean: false) { MayHaveLost = true },
-        Elect([Ending(100), Ending(110), Away], holders: [1, 2], areSynced: false));
+        Elect([Ending(100, waitedMs: 9_000), Ending(110, waitedMs: 9_000), Away], holders: [1, 2], areSynced: false));
+
+    [Theory]
+    [InlineData(8_999, 60_000)]
+    [InlineData(60_000, 8_999)]
+    public void Unsynced_holders_wait_nine_seconds_for_another_replica_once_all_are_back(long firstMs, long secondMs) =>
+        Assert.Equal(
+            Nobody, Elect([Ending(100, firstMs), Ending(110, secondMs), Away], holders: [1, 2], areSynced: false));
+
+    [Fact]
+    public void An_only_unsynced_holder_waits_for_a_running_replica_that_has_not_reported_yet()
+    {
+        var silent = Away with { Presence = Presence.Available };
+
+        Assert.Equal(Nobody, Elect([Ending(100), Ending(50), silent], holders: [1], areSynced: false));
+    }
+
+    [Fact]
+    public void Unsynced_holders_wait_neither_for_a_failed_disk_nor_in_an_unclean_election()
+    {
+        var failed = Away with { Presence = Presence.Offline };
+        var second = new Elected(2, IsClean: false) { MayHaveLost = true };
+
+        Assert.Equal(second, Elect([Ending(100), Ending(110), failed], [1, 2], areSynced: false));
+        Assert.Equal(
+            second, Elect([Ending(100), Ending(110), Away], [1, 2], areSynced: false, PartitionElection.Unclean));
+    }
 
     [Fact]
     public void The_only_holder_waits_nine_seconds_for_a_replica_that_could_show_it_to_be_short()

@@ -130,6 +130,7 @@ public abstract partial class SuccessionTests
         AllGone();
         Return(1, end: 5);
         Return(2, end: 6);
+        WaitInVainForThird();
         GoOn(at: 6, 1, 2);
         Assert.Equal((2, null, true), (T.Leader, T.Lost, ThroughSnapshot().MayHaveLost));
 
@@ -150,6 +151,7 @@ public abstract partial class SuccessionTests
     public void A_replica_that_missed_an_unclean_election_raises_no_floor()
     {
         CrashUnsyncedWithoutThird(lostEnd: -1);
+        WaitInVainForThird();
 
         Return(3, end: 0, lostEnd: 10);
 
@@ -219,6 +221,7 @@ public abstract partial class SuccessionTests
     public void Unsynced_holders_that_know_of_a_loss_wait_for_a_replica_that_was_left_behind()
     {
         CrashUnsyncedWithoutThird(lostEnd: 10);
+        WaitInVainForThird();
         Assert.Equal(PartitionImage.NoLeader, T.Leader);
 
         Report(3, end: 10);
@@ -230,6 +233,8 @@ public abstract partial class SuccessionTests
     public void Unsynced_holders_that_know_of_no_loss_go_on_so_that_an_absent_replica_will_follow()
     {
         CrashUnsyncedWithoutThird(lostEnd: -1);
+
+        WaitInVainForThird();
 
         Assert.Equal((2, T.LeaderEpoch, null), (T.Leader, T.UncleanEpoch, T.Lost));
     }
@@ -264,6 +269,13 @@ public abstract partial class SuccessionTests
         Gone(2);
         Return(1, end: 5, lostEnd: lostEnd);
         Return(2, end: 6);
+    }
+
+    private void WaitInVainForThird()
+    {
+        _nowMs += 9_000;
+        Report(1, end: 5);
+        Report(2, end: 6);
     }
 
     private void SetFlushMessages(int count, ConfigResourceType type = ConfigResourceType.Topic, string name = "t")

@@ -4,8 +4,9 @@ using FastLog.Simulation.Brokers;
 namespace FastLog.Simulation.Scenarios;
 
 /// <summary>
-/// The leader of a topic without syncs loses five of ten committed records before its first checkpoint. Only the
-/// follower can know that, and health must report it whatever else happens to the follower.
+/// The leader of a topic without syncs loses five of ten committed records before its first checkpoint. Only a
+/// follower can know that. It brings the records back if it returns in time with them, and otherwise health must report
+/// the loss whatever else happens to the follower.
 /// </summary>
 public sealed class UnsyncedLossTests
 {
@@ -81,6 +82,30 @@ public sealed class UnsyncedLossTests
 
         ExpectReportedLoss(s);
     });
+
+    // Without the checks of the disks profile, which excuse what every holder has lost.
+    [Fact]
+    public void A_follower_that_was_left_behind_and_returns_soon_brings_the_records_back() => Scenario.Run(
+        Plans.Brokers(3) with { IsSynced = false, CheckpointMs = 10_000 },
+        s =>
+        {
+            s.StartCluster();
+            s.Write(10);
+            s.Await(() => s.HighWatermarkOf(3) == 10);
+            s.Stop(3);
+            s.Await(() => !s.Partition.Holders.Contains(3));
+
+            s.CutPowerKeeping(1, recordsCount: 5);
+            s.CutPowerKeeping(2, recordsCount: 5);
+            s.Start(1, 2);
+            s.Wait(5_000);
+            s.Expect(s.Partition is { Leader: PartitionImage.NoLeader, Succession.Floor.Offset: <= 5 });
+            s.Start(3);
+
+            s.AwaitLeader(3, inSync: [1, 2, 3]);
+            s.Expect(s.Partition is { MayHaveLost: false, Lost: null });
+            s.ExpectRecovery();
+        });
 
     private static void StartAndWriteThree(Scenario s)
     {
