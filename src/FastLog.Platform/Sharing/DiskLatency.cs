@@ -4,7 +4,7 @@ namespace FastLog.Platform.Sharing;
 /// Knows how long a commit takes on a device that has no queue, and so which steps of the flusher have queued. A state
 /// machine, whose times are seconds on any one clock.
 /// </summary>
-internal sealed class DiskLatency
+public sealed class DiskLatency
 {
     /// <summary>A step is slow if it takes three times the latency, and the jitter.</summary>
     private const double SlowFactor = 3;

@@ -40,6 +40,10 @@ public readonly record struct DiskPlan
     private const int WriteOutBytesMin = 256 * 1024;
     private const int WriteOutBytesMax = 8 * 1024 * 1024;
 
+    /// <summary>Whether the device has nothing to spare: commits have queued for it, or would with both copies.
+    /// </summary>
+    public bool IsFull { get; private init; }
+
     /// <summary>Whether small commits go to their segments as far as the device has requests for that.</summary>
     public bool WritesOnce { get; private init; }
 
@@ -126,6 +130,7 @@ public readonly record struct DiskPlan
         return new DiskPlan
         {
             Limit = usable,
+            IsFull = isFull || load.IsSaturated,
             WritesOnce = writesOnce,
             MovesCommits = movesCommits,
             AtOnceBytesMax = movesCommits ? scale.MovedCommitBytesMin - 1 : scale.SmallCommitBytesMax,

@@ -5,8 +5,8 @@ namespace FastLog.Storage;
 /// <summary>
 /// fastlog-format: the version of what FastLog keeps in a log directory beyond Kafka's files. It is a file of its own
 /// because Kafka ignores plain files there, but rewrites meta.properties without the keys it does not know.
-/// <para>While the commit journal lies elsewhere, the file names it and has version 2: a release that would start
-/// without its records must refuse.</para>
+/// <para>A release that would misread the commit journal must refuse the directory. So the file has version 2 while it
+/// names a journal that lies elsewhere, and version 3 while the journal may hold rounds that were in flight together.</para>
 /// </summary>
 public static class FormatFile
 {
@@ -17,6 +17,7 @@ public static class FormatFile
     private const string Key = "version=";
     private const string JournalKey = "journal=";
     private const int JournalVersion = 2;
+    private const int OverlapVersion = 3;
 
     /// <summary>Checks that this release can read a directory. One without the file has version 1.</summary>
     /// <exception cref="LogDirectoryException">A newer release wrote it.</exception>
@@ -35,11 +36,11 @@ public static class FormatFile
                 path, "the file is empty or damaged. Delete it if no newer release of FastLog has used the directory");
         }
 
-        if (version > (ValueOf(JournalKey, text) is null ? CurrentVersion : JournalVersion))
+        if (version > OverlapVersion)
         {
             throw new LogDirectoryException(
                 directory,
-                $"has data format {version}, and this release of FastLog reads formats up to {CurrentVersion}; "
+                $"has data format {version}, and this release of FastLog reads formats up to {OverlapVersion}; "
                 + "install the newer release again, or restore a backup from before the upgrade");
         }
     }
@@ -57,22 +58,35 @@ public static class FormatFile
     }
 
     /// <summary>The path of a commit journal outside the directory; null when there is none.</summary>
-    internal static string? ReadJournal(IFileSystem files, string directory)
+    internal static string? ReadJournal(IFileSystem files, string directory) =>
+        ValueOf(JournalKey, ReadUnlessDamaged(files, directory) ?? "");
+
+    /// <summary>Notes where the commit journal lies, and whether it may hold records.</summary>
+    internal static void WriteJournal(IFileSystem files, string directory, string? journal)
+    {
+        var version = new JournalGuard(files, directory).Exists ? OverlapVersion
+            : journal is null ? CurrentVersion
+            : JournalVersion;
+        var text = ReadUnlessDamaged(files, directory) ?? $"{Key}{CurrentVersion}";
+        if (ValueOf(Key, text) != $"{version}" || ValueOf(JournalKey, text) != journal)
+        {
+            new CheckedText(files, Path.Combine(directory, Name))
+                .Write($"{Key}{version}\n" + (journal is null ? "" : $"{JournalKey}{journal}\n"));
+        }
+    }
+
+    private static string? ReadUnlessDamaged(IFileSystem files, string directory)
     {
         try
         {
-            return ValueOf(JournalKey, new CheckedText(files, Path.Combine(directory, Name)).Read() ?? "");
+            return new CheckedText(files, Path.Combine(directory, Name)).Read();
         }
         catch (Exception failure) when (SideFile.IsDamage(failure))
         {
             // The guard still tells that a journal is missing.
-            return null;
+            return "";
         }
     }
-
-    internal static void WriteJournal(IFileSystem files, string directory, string? journal) =>
-        new CheckedText(files, Path.Combine(directory, Name))
-            .Write(journal is null ? $"{Key}{CurrentVersion}\n" : $"{Key}{JournalVersion}\n{JournalKey}{journal}\n");
 
     // Later versions may add lines.
     private static string? ValueOf(string key, string text) => text.Split('\n', StringSplitOptions.TrimEntries)

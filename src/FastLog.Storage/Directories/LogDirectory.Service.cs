@@ -312,7 +312,9 @@ public sealed partial class LogDirectory
     {
         _journal?.Clear();
         _journal?.Dispose();
-        Space.UseReserve(() => _journal?.Place.MoveTo(folder: null));
+        var place = _journal?.Place ?? new JournalPlace(_files, DirectoryPath);
+        Space.UseReserve(() => place.MoveTo(folder: null));
+        Space.UseReserve(place.WriteFormat);
     }
 
     private bool TryClose(TopicPartition partition, PartitionLog log, bool isOneOfMany)

@@ -242,8 +242,8 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         _resources.Writeback.Stop();
     }
 
-    /// <summary>Where the commit journal goes on.</summary>
-    internal long JournalPosition => _journal?.Position ?? 0;
+    /// <summary>Null if the directory keeps none.</summary>
+    internal CommitJournal? Journal => _journal;
 
     internal void RunCatchUp() => _flusher.RunCatchUp();
 

@@ -1,5 +1,3 @@
-using System.Runtime.ExceptionServices;
-
 namespace FastLog.Storage;
 
 /// <content>Going on without the journal after its own device has failed.</content>
@@ -51,13 +49,14 @@ internal sealed partial class CommitJournal
                 return;
             }
 
-            _syncFailure ??= ExceptionDispatchInfo.Capture(failure);
+            _rounds.Fail(failure);
+            _rounds.EndAll();
             SyncAllLogs();
             _guard.Release();
             _abandonedPath = FilePath;
             UseReserve(Place.Leave);
             Dispose();
-            Array.ForEach(_logs, half => half.Clear());
+            Array.ForEach(_halves, half => half.Logs.Clear());
             (Failure, _isGuarded) = (failure, false);
         }
 

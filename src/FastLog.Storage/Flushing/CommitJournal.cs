@@ -1,4 +1,4 @@
-using System.Runtime.ExceptionServices;
+using System.Runtime.InteropServices;
 using FastLog.Storage.Flushing;
 
 namespace FastLog.Storage;
@@ -9,8 +9,8 @@ namespace FastLog.Storage;
 /// is the place used again. After a crash <see cref="JournalReplay"/> puts the bytes where they belong before any log is opened.
 /// <para>Two halves: while one is written, the logs of the other catch up. When both are in use the caller syncs file
 /// by file. An entry is about the newest segment of its log only; older ones were synced before the next had a name.</para>
-/// <para>A round syncs outside the lock, so the next one is copied and checksummed meanwhile. Writes wait for that
-/// sync (<see cref="SyncedFile"/>): the disk sees one round after the other, and a crash tears only the last.</para>
+/// <para>A round gets its place and its sequences under the lock. It is copied, written and synced outside, beside other
+/// rounds (<see cref="RoundsInFlight"/>). Every other sync of the file first waits for them (<see cref="SyncedFile"/>).</para>
 /// <para>Lock order: a log's lock, then this one. A log that is cut asks for <see cref="Forget"/> under its own lock,
 /// after it has counted the cut: an entry written before that is forgotten, and none is written after it.</para>
 /// </summary>
@@ -19,17 +19,20 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
 {
     public const string FileName = JournalNames.File;
 
-    private readonly Lock _lock = new();
+    /// <summary>How many rounds can be at the disk together. A default producer has five batches in flight.</summary>
+    public const int LanesCount = 4;
 
-    // Held during a sync, and taken only under the lock.
-    private readonly Lock _syncing = new();
-    private readonly List<LogCommits>[] _logs = [[], []];
-    private readonly long[] _firstSequences = [0, 0];
+    private readonly Lock _lock = new();
+    private readonly JournalHalf[] _halves =
+        [new(JournalHeader.BlockBytes, halfBytes), new(JournalHeader.BlockBytes + (long)halfBytes, halfBytes)];
+
     private readonly JournalLedger _ledger = new();
     private readonly JournalGuard _guard = new(files, directory);
+    private readonly RoundsInFlight _rounds = new();
+
+    // Those of the lanes after the first.
+    private readonly List<IFile> _descriptors = [];
     private IFile? _file;
-    private JournalWriter? _writer;
-    private ExceptionDispatchInfo? _syncFailure;
     private JournalHeader _header = new(0, halfBytes);
     private long _summarizedSequence;
     private long _freedSequence = -1;
@@ -38,11 +41,10 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
     private int _otherBytes = 1;
     private bool _otherIsFree = true;
     private bool _isGuarded;
-    private volatile bool _isSyncOwed;
     private bool _isSummaryDue;
 
-    // A new generation must begin first: the sequences of a refused write would be missed like damaged entries.
-    private bool _isInterrupted;
+    // The newest round, until it is durable and its lines are in the ledger again.
+    private (JournalLane Lane, long? NextStart)? _newest;
 
     /// <summary>The most bytes of records that the format allows an entry.</summary>
     public static int DataBytesMax => 128 * 1024;
@@ -82,6 +84,7 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
                 && _file.Length >= found.FirstLength)
             {
                 _header = found;
+                _rounds.AddLane(new(_file, halfBytes));
                 StartGeneration();
                 return;
             }
@@ -91,13 +94,29 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
         }
     }
 
-    /// <summary>Makes all of them durable by one sync. False when there is no room: then nothing is promised.</summary>
-    /// <exception cref="DiskException">The sync failed, or one of a log's file had failed before.</exception>
-    public bool TryCommit(Span<PendingFlush> flushes)
+    /// <summary>Gives commits their place behind all rounds so far. False when there is no room for them.</summary>
+    /// <param name="round">A round that is not in flight. If this succeeds, <see cref="TryEnd"/> must follow.</param>
+    /// <param name="flushes">At most one of each log.</param>
+    /// <exception cref="DiskException">A sync has failed.</exception>
+    public bool TryBegin(JournalRound round, ReadOnlySpan<PendingFlush> flushes)
     {
         try
         {
-            return TryWriteAndSync(flushes);
+            lock (_lock)
+            {
+                round.Entries.Clear();
+                foreach (ref readonly var flush in flushes)
+                {
+                    // The bytes of a log that was cut since may be others now. A cut is counted before Forget asks for
+                    // this lock, and Forget waits for the copy.
+                    if (flush.Log.Set.CutsCount == flush.CutsCount)
+                    {
+                        round.Entries.Add(new(flush.Log, flush.Log.Set.DirectoryPath, flush));
+                    }
+                }
+
+                return TryPlan(round);
+            }
         }
         catch (DiskException failure) when (IsOfOwnDevice(failure))
         {
@@ -106,29 +125,36 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
         }
     }
 
-    private bool TryWriteAndSync(Span<PendingFlush> flushes)
+    /// <summary>
+    /// Writes and syncs a round, and waits for those before it. Then it marks the commits that are durable. False when
+    /// the disk had no space, or the journal's own device has failed: then nothing is promised.
+    /// </summary>
+    /// <exception cref="DiskException">A write or a sync failed, or one of a log's file had failed before.</exception>
+    public bool TryEnd(JournalRound round, Span<PendingFlush> flushes)
     {
-        lock (_lock)
+        try
         {
-            try
-            {
-                if (!TryMakeRoom(SizeOf(flushes)))
-                    return false;
-                WriteDueSummary();
-                WriteAll(flushes);
-            }
-            catch (DiskException failure) when (failure.IsOutOfSpace)
-            {
-                foreach (ref PendingFlush flush in flushes)
-                    flush.IsCommitted = false;
+            if (!TryEnd(round))
                 return false;
-            }
-            BeginSync();
+            var next = 0;
+            var entries = CollectionsMarshal.AsSpan(round.Entries);
+            foreach (ref var flush in flushes)
+                flush.IsCommitted = next < entries.Length && entries[next].Log == flush.Log && entries[next++].IsWritten;
+            return true;
         }
-
-        EndSync();
-        return true;
+        catch (DiskException failure) when (IsOfOwnDevice(failure))
+        {
+            Abandon(failure);
+            return false;
+        }
+        finally
+        {
+            round.Entries.Clear();
+        }
     }
+
+    /// <summary>Writes and syncs a round ahead of those before it, as its own thread may. It promises nothing.</summary>
+    internal void Run(JournalRound round) => _rounds.Run(round);
 
     /// <summary>What was written of the logs is void: they are cut or deleted. First their files are synced, for what stays.</summary>
     /// <exception cref="DiskException">A sync failed.</exception>
@@ -160,7 +186,7 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
             live.ForEach(log => log.JournaledSequence = 0);
 
             // A quiet broker fills no half for hours, and would keep every deleted log in memory until then.
-            Array.ForEach(_logs, half => half.RemoveAll(log => log.JournaledSequence == 0));
+            Array.ForEach(_halves, half => half.Logs.RemoveAll(log => log.JournaledSequence == 0));
         }
     }
 
@@ -184,7 +210,7 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
 
         try
         {
-            if (!_isSyncOwed)
+            if (_rounds.IsEmpty)
             {
                 UseDevice(WriteDueSummary);
             }
@@ -211,82 +237,139 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
     {
         lock (_lock)
         {
-            using var noSync = _syncing.EnterScope();
+            _rounds.RemoveLanes();
+            _descriptors.ForEach(descriptor => descriptor.Dispose());
+            _descriptors.Clear();
             _file?.Dispose();
-            (_file, _writer) = (null, null);
+            (_file, _newest) = (null, null);
         }
     }
 
-    /// <summary>Where in the file the next entry goes.</summary>
-    internal long Position => StartOf(_half) + _usedBytes;
+    /// <summary>Where in the file the last entry ends.</summary>
+    internal long Position => Half.Start + _usedBytes;
 
     /// <summary>How many logs the halves remember.</summary>
-    internal int LogsCount => _logs[0].Count + _logs[1].Count;
+    internal int LogsCount => _halves.Sum(half => half.Logs.Count);
 
-    private long StartOf(int half) => JournalHeader.BlockBytes + (long)half * halfBytes;
+    private JournalHalf Half => _halves[_half];
+
+    private JournalHalf OtherHalf => _halves[1 - _half];
+
+    // The trailer of a round in flight stays, because its write may reach the disk after that of the next round.
+    private long NextPosition => _newest?.NextStart ?? Position;
 
     // The older of the halves still on disk tells which entries could be replayed.
     private bool IsLive(LogCommits log) =>
-        _file is not null && log.JournaledSequence >= Math.Max(1, Math.Min(_firstSequences[0], _firstSequences[1]));
+        _file is not null && log.JournaledSequence >= Math.Max(1, Math.Min(Half.FirstSequence, OtherHalf.FirstSequence));
 
     private void SyncAllLogs()
     {
-        foreach (List<LogCommits> logs in _logs)
-        {
-            foreach (LogCommits log in logs)
-                log.SyncFiles();
-        }
-    }
-
-    private static long SizeOf(ReadOnlySpan<PendingFlush> flushes)
-    {
-        long size = 0;
-        foreach (ref readonly PendingFlush flush in flushes)
-            size += JournalEntry.SizeOf(JournalEntry.NameBytesMax, flush.SizeInBytes);
-        return size;
+        foreach (var half in _halves)
+            half.Logs.ForEach(log => log.SyncFiles());
     }
 
     private void NoteFreedHalf()
     {
         // Unless all was restarted meanwhile, and the half of that number is no more.
-        if (Interlocked.Exchange(ref _freedSequence, -1) == _firstSequences[1 - _half])
-            (_otherIsFree, _ledger.ObsoleteSequence) = (true, _firstSequences[_half]);
+        if (Interlocked.Exchange(ref _freedSequence, -1) == OtherHalf.FirstSequence)
+            (_otherIsFree, _ledger.ObsoleteSequence) = (true, Half.FirstSequence);
     }
 
     private void WriteDueSummary()
     {
         NoteFreedHalf();
+        _ledger.UnsyncedSequence = _rounds.DurableSequence;
         var isDue = Interlocked.Exchange(ref _isSummaryDue, false);
-        if (isDue && _file is not null && _isGuarded && _summarizedSequence != _ledger.Sequence)
+        if (isDue && _file is not null && _isGuarded && _summarizedSequence != _ledger.UnsyncedSequence)
         {
-            SyncedFile().Write(JournalHeader.ReceiptPosition, _ledger.Summary());
-            _summarizedSequence = _ledger.Sequence;
+            _rounds.ThrowIfFailed();
+            _file.Write(JournalHeader.ReceiptPosition, _ledger.Summary());
+            _summarizedSequence = _ledger.UnsyncedSequence;
         }
+    }
+
+    private bool TryPlan(JournalRound round)
+    {
+        var entries = CollectionsMarshal.AsSpan(round.Entries);
+        try
+        {
+            var sizeInBytes = 0L;
+            foreach (ref readonly var entry in entries)
+                sizeInBytes += JournalEntry.SizeOf(JournalEntry.NameBytesMax, entry.Flush?.SizeInBytes ?? 0);
+            if (!TryMakeRoom(sizeInBytes))
+                return false;
+            WriteDueSummary();
+            if (!_rounds.HasFreeLane && 1 + _descriptors.Count < LanesCount)
+                OpenAnotherLane();
+
+            // Once the round is in flight, a full heap must not keep the half from remembering its logs.
+            Half.Logs.EnsureCapacity(Half.Logs.Count + entries.Length);
+            var place = _rounds.Add(round, _ledger, Half, NextPosition, out var lane);
+            (_newest, _usedBytes) = ((lane, place.NextStart), (int)(place.End - Half.Start));
+            Half.WrittenEnd = Math.Max(Half.WrittenEnd, place.WriteEnd);
+            var sequence = _ledger.Sequence - entries.Length - (place.IsPadded ? 1 : 0);
+            foreach (ref readonly var entry in entries)
+                Remember(entry, sequence++);
+            return true;
+        }
+        catch (DiskException failure) when (failure.IsOutOfSpace)
+        {
+            // A sync that says so is final all the same.
+            _rounds.ThrowIfFailed();
+            return false;
+        }
+    }
+
+    private void Remember(in JournalRound.Entry entry, long sequence)
+    {
+        if (entry.Flush is null)
+            return;
+        if (entry.Log.JournaledSequence < Half.FirstSequence)
+            Half.Logs.Add(entry.Log);
+        entry.Log.JournaledSequence = sequence;
+    }
+
+    private bool TryEnd(JournalRound round)
+    {
+        _rounds.End(round);
+        if (round.State == RoundState.Failed)
+            _rounds.ThrowIfFailed();
+        return round.State == RoundState.Durable;
     }
 
     private bool TryMakeRoom(long sizeBytes)
     {
         if (sizeBytes > halfBytes || Failure is not null)
             return false;
+        _rounds.ThrowIfFailed();
         NoteFreedHalf();
         if (_file is null)
             Create();
-        if (_isInterrupted)
-        {
+        if (_rounds.IsEmpty || _newest?.NextStart is null)
+            EndRounds();
+        if (_rounds.HasGap)
             Restart();
-        }
-
         if (!_isGuarded)
         {
             _guard.Create();
+            Place.WriteFormat();
             _isGuarded = true;
         }
 
         // The end of a half is left to the trailer.
         var roomBytes = halfBytes - Math.Min(halfBytes / 16, DataBytesMax) - _ledger.DueBytesMax;
-        var usualBytes = Math.Min(roomBytes, CatchUpPace.UsualBytesOf(halfBytes, _logs[_half].Count));
-        if (_usedBytes + sizeBytes <= usualBytes || !_otherIsFree || sizeBytes > roomBytes - JournalReceipt.SizeOf(0))
-            return _usedBytes + sizeBytes <= roomBytes;
+        var usualBytes = Math.Min(roomBytes, CatchUpPace.UsualBytesOf(halfBytes, Half.Logs.Count));
+        var neededBytes = NextPosition - Half.Start + sizeBytes;
+        if (neededBytes <= usualBytes || !_otherIsFree || sizeBytes > roomBytes - JournalReceipt.SizeOf(0))
+            return neededBytes <= roomBytes;
+
+        // The new half's first receipt lists the last round, and that round may yet be refused.
+        if (_newest is not null)
+        {
+            EndRounds();
+            return TryMakeRoom(sizeBytes);
+        }
+
         SwitchHalves();
         return true;
     }
@@ -295,89 +378,89 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
     // of them are void. So they all go at once, before anything else is written there, be it a zero.
     private void SwitchHalves()
     {
-        var (full, fullBytes) = (_half, _usedBytes);
+        var (full, fullBytes, length) = (Half, _usedBytes, _halves[1].End);
         // From here on the length is fixed, so that a start can tell a truncated file.
-        if (_file!.Length < StartOf(2))
+        if (_file!.Length < length)
         {
-            SyncedFile().Truncate(StartOf(2));
+            SyncedFile().Truncate(length);
         }
 
-        StartHalf(1 - full);
-        (_otherBytes, _ledger.FileLength) = (fullBytes, StartOf(2));
+        StartHalf(1 - _half);
+        (_otherBytes, _ledger.FileLength) = (fullBytes, length);
         _otherIsFree = false;
-        OnHalfFull?.Invoke(_firstSequences[full], [.. _logs[full]]);
+        OnHalfFull?.Invoke(full.FirstSequence, [.. full.Logs]);
     }
 
-    private void StartHalf(int half)
+    private void StartHalf(int number)
     {
+        var (half, file) = (_halves[number], SyncedFile());
         var start = _ledger.Start();
-        SyncedFile().Write(StartOf(half), start);
-        _firstSequences[half] = _ledger.Add(default, StartOf(half) + start.Length);
+        file.Write(half.Start, start);
+        half.FirstSequence = _ledger.Add(default, half.Start + start.Length);
         Sync();
-        (_half, _usedBytes) = (half, start.Length);
-        _logs[half].Clear();
+        _rounds.NoteDurable(_ledger.Sequence);
+        (_half, _usedBytes) = (number, start.Length);
+        half.Logs.Clear();
     }
 
-    // After a failed sync nobody may succeed, though the directory is not offline yet: earlier entries may be lost.
+    private void EndRounds()
+    {
+        _rounds.EndAll();
+        _rounds.ThrowIfFailed();
+        if (_newest is var (lane, _))
+            _ledger.TakeLines(lane.Ledger);
+        (_newest, _ledger.UnsyncedSequence) = (null, _rounds.DurableSequence);
+    }
+
     private IFile SyncedFile()
     {
-        lock (_syncing)
-        {
-            _syncFailure?.Throw();
-            return _file!;
-        }
+        EndRounds();
+        return _file!;
     }
 
     private void Sync()
     {
-        BeginSync();
-        EndSync();
-    }
-
-    // Receipts call the entries synced from here on, since none is written unless that has come true.
-    private void BeginSync()
-    {
-        _syncing.Enter();
-        _isSyncOwed = true;
-        _ledger.MarkSynced();
-    }
-
-    private void EndSync()
-    {
         try
         {
             SyncedFile().FlushData();
-            _isSyncOwed = false;
         }
         catch (Exception failure)
         {
-            _syncFailure = ExceptionDispatchInfo.Capture(failure);
+            _rounds.Fail(failure);
             throw;
         }
-        finally
+    }
+
+    private void OpenAnotherLane()
+    {
+        try
         {
-            _syncing.Exit();
+            _descriptors.Add(files.Open(FilePath, FileOpenMode.ReadWrite));
+            _rounds.AddLane(new(_descriptors[^1], halfBytes));
+        }
+        catch (DiskException)
+        {
+            // The process may have no descriptor to spare. The round then waits for a lane, which is only slower.
         }
     }
 
     private void Create()
     {
-        IFile file = files.Open(FilePath, FileOpenMode.CreateOrTruncate);
+        _file = files.Open(FilePath, FileOpenMode.CreateOrTruncate);
         try
         {
             // A disk without room for the first part of both halves gets no journal.
-            file.Allocate(JournalHeader.BlockBytes + 2L * Math.Min(halfBytes, JournalHeader.ReservedHalfBytes));
+            _file.Allocate(JournalHeader.BlockBytes + 2L * Math.Min(halfBytes, JournalHeader.ReservedHalfBytes));
             // Cutting gives back what lies behind the first part.
-            file.Truncate(_header.FirstLength + 1);
-            file.Truncate(_header.FirstLength);
-            _file = file;
+            _file.Truncate(_header.FirstLength + 1);
+            _file.Truncate(_header.FirstLength);
+            _rounds.AddLane(new(_file, halfBytes));
             StartGeneration();
             Place.SyncName();
         }
         catch (DiskException)
         {
-            _file = null;
-            file.Dispose();
+            Dispose();
             files.DeleteFile(FilePath);
             throw;
         }
@@ -385,9 +468,9 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
 
     private void VoidEntries()
     {
-        _isInterrupted = true;
-        var next = _header.Next();
-        next.Write(SyncedFile());
+        var (file, next) = (SyncedFile(), _header.Next());
+        _rounds.HasGap = true;
+        next.Write(file);
         Sync();
         _header = next;
     }
@@ -396,37 +479,20 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
     {
         VoidEntries();
         _ledger.Begin(_header.Generation);
+        _rounds.NoteDurable(_ledger.Sequence);
         StartHalf(0);
         _header.WriteCopy(SyncedFile());
-        _firstSequences[1] = _firstSequences[0];
-        _logs[1].Clear();
-        (_otherIsFree, _isInterrupted) = (true, false);
+        OtherHalf.FirstSequence = Half.FirstSequence;
+        OtherHalf.Logs.Clear();
+        (_otherIsFree, _rounds.HasGap) = (true, false);
     }
 
+    // The lock is held until the round is durable, so the logs' earlier entries are copied before they are cut.
     private bool TryWriteForget(List<LogCommits> logs)
     {
-        try
-        {
-            if (!TryMakeRoom(logs.Sum(log => (long)JournalEntry.SizeOf(Path.GetFileName(log.Set.DirectoryPath).Length, 0))))
-                return false;
-            JournalWriter writer = BeginWrite();
-            foreach (LogCommits log in logs)
-            {
-                string name = Path.GetFileName(log.Set.DirectoryPath);
-                Span<byte> entry = writer.SpaceFor(JournalEntry.SizeOf(name.Length, 0));
-                _ledger.HeadOf(JournalEntryKind.Forget, log.Set.TopicId).Begin(entry, name, 0);
-                JournalEntry.Complete(entry);
-                writer.Advance(entry.Length);
-                _ledger.Add(ReceiptLine.Of(name, log.Set.TopicId, ReceiptLine.Forgotten, []), writer.Position);
-            }
-            EndWrite(writer);
-        }
-        catch (DiskException failure) when (failure.IsOutOfSpace)
-        {
-            return false;
-        }
-        Sync();
-        return true;
+        var round = new JournalRound();
+        round.Entries.AddRange(logs.Select(log => new JournalRound.Entry(log, log.Set.DirectoryPath, Flush: null)));
+        return TryPlan(round) && TryEnd(round);
     }
 
     // Only the first blocks are written, so it needs no room: every log that counts on an entry is synced instead.
@@ -434,66 +500,5 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
     {
         SyncAllLogs();
         StartGeneration();
-    }
-
-    private void WriteAll(Span<PendingFlush> flushes)
-    {
-        JournalWriter writer = BeginWrite();
-        foreach (ref PendingFlush flush in flushes)
-        {
-            ReadOnlySpan<char> name = Path.GetFileName(flush.Log.Set.DirectoryPath.AsSpan());
-            int size = JournalEntry.SizeOf(name.Length, flush.SizeInBytes);
-            if (!TryCopy(ref flush, name, writer.SpaceFor(size), writer.Position + size))
-                continue;
-            writer.Advance(size);
-            flush.IsCommitted = true;
-        }
-        EndWrite(writer);
-    }
-
-    private JournalWriter BeginWrite()
-    {
-        _writer ??= new JournalWriter(SyncedFile, halfBytes);
-        _writer.Begin(StartOf(_half), StartOf(_half + 1), Position);
-        _isInterrupted = true;
-        _ledger.WriteDue(_writer);
-        return _writer;
-    }
-
-    private void EndWrite(JournalWriter writer)
-    {
-        _ledger.WritePadding(writer, StartOf(_half + 1));
-        writer.End(_ledger.Trailer());
-        _isInterrupted = false;
-        _usedBytes = (int)(writer.Position - StartOf(_half));
-    }
-
-    private bool TryCopy(ref PendingFlush flush, ReadOnlySpan<char> name, Span<byte> entry, long endPosition)
-    {
-        LogCommits log = flush.Log;
-        LogSegment segment = flush.Segments[^1];
-        // Cut since: its bytes may be others now. Counted before Forget asks for the lock that is held here.
-        if (log.Set.CutsCount != flush.CutsCount || !segment.Log.TryAcquire())
-            return false;
-        try
-        {
-            var head = _ledger.HeadOf(JournalEntryKind.Data, log.Set.TopicId, segment.BaseOffset, flush.FromPosition);
-            segment.Appender.CopyUnsynced(flush.FromPosition, head.Begin(entry, name, flush.SizeInBytes));
-        }
-        catch (DiskException) when (log.Set.IsClosed)
-        {
-            // Deleted, and nobody waits for it any more.
-            return false;
-        }
-        finally
-        {
-            segment.Log.Dispose();
-        }
-        JournalEntry.Complete(entry);
-        if (log.JournaledSequence < _firstSequences[_half])
-            _logs[_half].Add(log);
-        var line = ReceiptLine.Of(name, log.Set.TopicId, flush.TargetOffset, entry[^flush.SizeInBytes..]);
-        log.JournaledSequence = _ledger.Add(line, endPosition);
-        return true;
     }
 }

@@ -7,21 +7,18 @@ namespace FastLog.Storage.Flushing;
 /// Says what the flusher does next. Steps of the journal and of the segments run side by side, and neither kind waits
 /// for the other. A journal step takes all commits that would gain nothing by waiting. The others wait for a round,
 /// which takes a few milliseconds' worth of them whenever the last segment step is over, and the due catch-ups too.
-/// <para>A log is in one step at a time, since a commit counts on the one before it. The flusher calls the schedule
-/// under its lock.</para>
+/// <para>A log may be in several steps of the journal, because they end in their order. No step takes a log whose
+/// segment is being synced for a commit. The flusher calls the schedule under its lock.</para>
 /// </summary>
 internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJournal? journal, DiskDevice device)
 {
-    /// <summary>When so much waits for the journal, its step begins before the last one is over.</summary>
-    // Whoever comes later waits for one more sync. That pays only where the bytes take longer than the sync.
-    public const int EarlyRoundBytesMin = 1024 * 1024;
-
     private readonly WriteOutQueue _writeOuts = new();
     private readonly CatchUpQueue _catchUps = new();
     private readonly RoundQueue _forRounds = new(options.PlannerScale);
+    private readonly JournalDepth _depth = new();
 
-    // The logs that wait or are in a step, and whether each has asked for another commit since.
-    private readonly Dictionary<IScheduledLog, bool> _logs = [];
+    // The logs that wait, or are in a step of the segments.
+    private readonly Dictionary<IScheduledLog, Wish> _logs = [];
     private readonly List<IScheduledLog> _metadata = [];
     private readonly List<IScheduledLog> _forJournal = [];
     private readonly List<IScheduledLog> _leftToJournal = [];
@@ -38,7 +35,17 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
     private bool _hasMetadataPassed;
     private DiskPlan _plan = device.Plan;
 
-    public bool HasCommits => _logs.Count > 0;
+    /// <summary>What a log has asked for since it began to wait.</summary>
+    private enum Wish
+    {
+        Nothing,
+        AnotherCommit,
+
+        /// <summary>An earlier step of the journal has declined it, so this commit is for its segment.</summary>
+        Segment,
+    }
+
+    public bool HasCommits => _logs.Count > 0 || _journalStepsCount > 0;
 
     /// <summary>Whether logs wait for the end of <c>log.flush.backoff.ms</c>.</summary>
     public bool IsPausing => _forJournal.Count > 0 && _pauseEndMs is not null;
@@ -52,20 +59,20 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
     private int WriteOutBytes => (int)options.PlannerScale.Shrink(_plan.WriteOutBytes);
 
     private bool IsJournalDue => (_leftToJournal.Count > 0 || (_forJournal.Count > 0 && !IsPausing))
-        && (_journalStepsCount == 0 || (_journalStepsCount == 1 && _forJournalBytes >= EarlyRoundBytesMin));
+        && _journalStepsCount < _depth.RoundsMax(_forJournalBytes, isDiskFull: _plan.IsFull && !IsJournalApart);
 
     private bool IsRoundDue => !_hasSegmentStep && (_metadata.Count > 0 || !_forRounds.IsEmpty);
 
     public void Add(IScheduledLog log)
     {
-        if (!_logs.TryAdd(log, false))
+        if (!_logs.TryAdd(log, Wish.Nothing))
         {
-            _logs[log] = true;
+            _logs[log] = _logs[log] == Wish.Segment ? Wish.Segment : Wish.AnotherCommit;
             return;
         }
 
         AddWaiting(log);
-        if (_logs.Count == 1)
+        if (_logs.Count == 1 && _journalStepsCount == 0)
         {
             Measure();
         }
@@ -133,11 +140,11 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
         {
             if (step.IsJournal && declined.Remove(log))
             {
-                _forRounds.Add(log, mayUseJournal: false, step.BeganMs / 1000, Math.Max(0, log.UncommittedBytes));
+                AddDeclined(log, step.BeganMs / 1000);
             }
-            else if (_logs.Remove(log, out var hasAsked) && hasAsked)
+            else if (!step.IsJournal && _logs.Remove(log, out var wish) && wish != Wish.Nothing)
             {
-                _logs.Add(log, false);
+                _logs.Add(log, Wish.Nothing);
                 AddWaiting(log);
             }
         }
@@ -161,7 +168,8 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
         : _catchUps.IsEmpty ? Timeout.Infinite
         : _catchUps.DueInMs(NowMs, FilledShare);
 
-    private bool MayUseJournal(IScheduledLog log) => journal is { IsUsable: true } && log.MayUseJournal;
+    private bool MayUseJournal(IScheduledLog log) =>
+        journal is { IsUsable: true } && log.MayUseJournal && _logs[log] != Wish.Segment;
 
     // A commit in a segment takes along what the journal holds of its log. If that is much, write-out comes first.
     private bool TakesJournalAtOnce(IScheduledLog log, int sizeInBytes)
@@ -177,6 +185,7 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
         {
             var paddingBytes = (long)DiskCost.OfJournalStep(options.PlannerScale).Bytes;
             device.CountPlanned(IsJournalApart ? 0 : committedBytes + paddingBytes);
+            _depth.NoteRound(step.BeganMs / 1000, device.Now);
             _writeOuts.NoteJournaled(step.Commits, committedBytes, WriteOutBytes, isCatchUpDue: CatchUpInMs() == 0);
         }
 
@@ -192,6 +201,18 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
             var began = step.BeganMs / 1000;
             var isLate = _plan.MovesCommits && device.Now - began > _plan.LateSeconds;
             device.NoteStep(began, step.IsJournal, step.IsFull || isLate);
+        }
+    }
+
+    private void AddDeclined(IScheduledLog log, double since)
+    {
+        if (_logs.TryAdd(log, Wish.Nothing))
+        {
+            _forRounds.Add(log, mayUseJournal: false, since, Math.Max(0, log.UncommittedBytes));
+        }
+        else
+        {
+            _logs[log] = Wish.Segment;
         }
     }
 
@@ -223,6 +244,11 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
         if (_pauseEndMs is null)
         {
             TakeForJournal(step.Commits, ref split);
+        }
+
+        foreach (var log in step.Commits)
+        {
+            _logs.Remove(log);
         }
 
         step.IsJournal = step.Commits.Count > 0;
@@ -300,7 +326,9 @@ internal sealed class CommitSchedule(LogDirectoryOptions options, IScheduledJour
         foreach (var commit in _round)
         {
             var log = commit.Log;
-            if (!commit.IsSmall || split.TryMove(commit.SizeInBytes, log.IsCached, beside, log.JournaledBytes))
+            if (!commit.IsSmall
+                || split.TryMove(commit.SizeInBytes, log.IsCached, beside, log.JournaledBytes)
+                || !MayUseJournal(log))
             {
                 _writeOuts.NoteSync(log);
                 step.Add(log);

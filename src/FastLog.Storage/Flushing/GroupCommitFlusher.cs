@@ -13,8 +13,8 @@ namespace FastLog.Storage;
 /// </summary>
 internal sealed class GroupCommitFlusher
 {
-    // One syncs the journal, one prepares its next step, and one writes segments.
-    private const int RunnersCount = 3;
+    // One for each round of the journal that can be in flight, and one that writes segments.
+    private const int RunnersCount = CommitJournal.LanesCount + 1;
 
     private readonly object _gate = new();
     private readonly ILogHome _home;
@@ -43,8 +43,9 @@ internal sealed class GroupCommitFlusher
         _schedule = new CommitSchedule(resources.Options, journal, resources.Disk.Device);
         _segmentStep = new SegmentStep(home, batch);
         (_journalClock, _segmentClock) = (new(resources.Time), new(resources.Time));
+        var order = new Lock();
         _runners = [.. Enumerable.Range(0, RunnersCount)
-            .Select(_ => new Runner(resources.Disk, new JournalStep(home, journal), Turn))];
+            .Select(_ => new Runner(resources.Disk, new JournalStep(home, journal, order), Turn))];
     }
 
     /// <summary>What was committed through the journal.</summary>
@@ -336,7 +337,7 @@ internal sealed class GroupCommitFlusher
             }
 
             runner.IsAwake |= asked is null;
-            StartClock(runner);
+            (runner.StartedAt, runner.MeasuredFrom) = (_resources.Time.GetTimestamp(), Metrics?.Begin() ?? 0);
             cpuWeight = ClockOf(step).Begin();
             sleeper = TakeSleeper();
         }
@@ -348,9 +349,9 @@ internal sealed class GroupCommitFlusher
             _home.SyncNames();
         }
 
-        var tally = step.IsJournal
-            ? runner.JournalStep.Commit(step.Commits)
-            : WriteSegments(step.Commits, step.CatchUps);
+        var tally = !step.IsJournal ? WriteSegments(step.Commits, step.CatchUps)
+            : runner.JournalStep.TryBegin(step.Commits) ? runner.JournalStep.End()
+            : default;
         if (tally.LogsCount > 0)
         {
             Metrics?.Record(runner.MeasuredFrom, (int)tally.LogsCount, tally.SizeInBytes);
@@ -370,9 +371,6 @@ internal sealed class GroupCommitFlusher
         }
     }
 
-    private void StartClock(Runner runner) =>
-        (runner.StartedAt, runner.MeasuredFrom) = (_resources.Time.GetTimestamp(), Metrics?.Begin() ?? 0);
-
     private StepClock ClockOf(CommitStep step) => step.IsJournal ? _journalClock : _segmentClock;
 
     private void EndStep(Runner runner, CommitTally tally, double cpuSeconds)
@@ -381,16 +379,6 @@ internal sealed class GroupCommitFlusher
         {
             (runner.Step.IsJournal ? ref _journal : ref _files) += tally;
             ClockOf(runner.Step).End(cpuSeconds);
-
-            // A journal step that began early has waited for this one, which would make the disk look twice as slow.
-            foreach (var other in _runners)
-            {
-                if (runner.Step.IsJournal && other.Step.IsJournal && other.StartedAt > runner.StartedAt)
-                {
-                    StartClock(other);
-                }
-            }
-
             runner.StartedAt = 0;
             _schedule.End(runner.Step, runner.JournalStep.Declined, tally.SizeInBytes);
             if (!_schedule.HasCommits)

@@ -5,7 +5,8 @@ namespace FastLog.Storage;
 /// <summary>
 /// Numbers the journal's entries and composes their receipts. Each entry is listed in another block than its own, so a
 /// lost block does not take along the knowledge of what it held. At first that is the trailer, a receipt in the block
-/// behind the last entry. Later rounds overwrite it, and begin with a receipt for the blocks before their own.
+/// behind the last entry. A round that begins meanwhile leaves it there. A round that begins later overwrites it, and
+/// starts with a receipt for the blocks before its own.
 /// </summary>
 internal sealed class JournalLedger
 {
@@ -13,10 +14,9 @@ internal sealed class JournalLedger
     private const long NoSequence = 0;
 
     // The newest entries, which only the trailer lists, and the blocks in which they end.
-    private readonly List<ReceiptLine> _lines = [];
-    private readonly List<long> _blocks = [];
-    private readonly byte[] _receipt = new byte[JournalReceipt.SizeOf(JournalReceipt.LinesMax)];
-    private long _unsyncedSequence;
+    private List<ReceiptLine> _lines = [];
+    private List<long> _blocks = [];
+    private byte[] _receipt = [];
 
     public long Generation { get; private set; }
 
@@ -25,6 +25,12 @@ internal sealed class JournalLedger
 
     /// <summary>The start of the oldest half whose segments are not synced yet.</summary>
     public long ObsoleteSequence { get; set; }
+
+    /// <summary>The entries before this one are durable.</summary>
+    public long UnsyncedSequence { get; set; }
+
+    /// <summary>How many entries only the trailer lists.</summary>
+    public int LinesCount => _lines.Count;
 
     /// <summary>The synced length of the file, once it has grown.</summary>
     public long FileLength { get; set; }
@@ -35,7 +41,7 @@ internal sealed class JournalLedger
 
     public void Begin(long generation)
     {
-        (Generation, ObsoleteSequence, _unsyncedSequence) = (generation, Sequence, Sequence);
+        (Generation, ObsoleteSequence, UnsyncedSequence) = (generation, Sequence, Sequence);
         _lines.Clear();
         _blocks.Clear();
     }
@@ -52,7 +58,22 @@ internal sealed class JournalLedger
         return Sequence++;
     }
 
-    public void MarkSynced() => _unsyncedSequence = Sequence;
+    /// <summary>Leaves the next entries and the trailer to the ledger of a lane, and goes on behind them.</summary>
+    public void HandOver(JournalLedger lane, int entriesCount)
+    {
+        (lane.Generation, lane.Sequence, lane.FileLength) = (Generation, Sequence, FileLength);
+        (lane.ObsoleteSequence, lane.UnsyncedSequence) = (ObsoleteSequence, UnsyncedSequence);
+        lane.TakeLines(this);
+        Sequence += entriesCount;
+    }
+
+    /// <summary>Takes over the lines of the newest entries from another ledger.</summary>
+    public void TakeLines(JournalLedger other)
+    {
+        _lines.Clear();
+        _blocks.Clear();
+        (_lines, other._lines, _blocks, other._blocks) = (other._lines, _lines, other._blocks, _blocks);
+    }
 
     /// <summary>The entry that starts a half.</summary>
     public ReadOnlySpan<byte> Start() => Compose(JournalEntryKind.Start, Sequence, linesCount: 0);
@@ -81,30 +102,13 @@ internal sealed class JournalLedger
         }
     }
 
-    /// <summary>
-    /// Ends a round at the border of a block, so that the next one writes no acknowledged record again. Only a half of
-    /// a few blocks may lack the room for that and for the trailer.
-    /// </summary>
-    public void WritePadding(JournalWriter writer, long halfEnd)
-    {
-        var zerosCount = (int)(-(writer.Position + JournalEntry.SizeOf(0, 0)) & (IFile.BlockBytes - 1));
-        var sizeInBytes = JournalEntry.SizeOf(0, zerosCount);
-        var trailerBytes = JournalReceipt.SizeOf(Math.Min(_lines.Count + 1, JournalReceipt.LinesMax));
-        if (writer.Position + sizeInBytes + trailerBytes <= halfEnd)
-        {
-            var entry = writer.SpaceFor(sizeInBytes);
-            HeadOf(JournalEntryKind.Padding, Guid.Empty).Begin(entry, "", zerosCount).Clear();
-            JournalEntry.Complete(entry);
-            writer.Advance(sizeInBytes);
-            Add(default, writer.Position);
-        }
-    }
-
     // The bytes are valid until the next call.
     private ReadOnlySpan<byte> Compose(JournalEntryKind kind, long sequence, int linesCount)
     {
-        var entry = _receipt.AsSpan(0, JournalReceipt.SizeOf(linesCount));
-        new JournalReceipt(ObsoleteSequence, _unsyncedSequence, Sequence - _lines.Count, FileLength)
+        var sizeInBytes = JournalReceipt.SizeOf(linesCount);
+        _receipt = _receipt.Length >= sizeInBytes ? _receipt : new byte[2 * sizeInBytes];
+        var entry = _receipt.AsSpan(0, sizeInBytes);
+        new JournalReceipt(ObsoleteSequence, UnsyncedSequence, Sequence - _lines.Count, FileLength)
             .Write(entry, Generation, sequence, kind, CollectionsMarshal.AsSpan(_lines)[..linesCount]);
         return entry;
     }

@@ -86,6 +86,9 @@ internal sealed class JournalPlace(IFileSystem files, string directory)
     /// <summary>Stops naming a journal that is not needed any more, without a call to its failed device.</summary>
     public void Leave() => Name(null);
 
+    /// <summary>Has the directory's format follow its <see cref="JournalGuard"/>, which was just made or removed.</summary>
+    public void WriteFormat() => Name(_named);
+
     public void SyncName() => files.SyncDirectory(Folder ?? directory);
 
     private static string? Find(IFileSystem files, string directory)

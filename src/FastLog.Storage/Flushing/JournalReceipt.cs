@@ -19,6 +19,9 @@ internal readonly record struct JournalReceipt(
 
     private const int FixedBytes = 16;
 
+    /// <summary>How many lines a receipt that was read has.</summary>
+    public int LinesCount { get; private init; }
+
     public static int SizeOf(int linesCount) => JournalEntry.SizeOf(0, DataBytesOf(linesCount));
 
     /// <summary>Reads a receipt, and adds its lines by their sequences; null for an entry that has none.</summary>
@@ -31,12 +34,16 @@ internal readonly record struct JournalReceipt(
         }
 
         var first = BinaryPrimitives.ReadInt64BigEndian(data);
-        for (var i = 0; DataBytesOf(i + 1) <= data.Length; i++)
+        var linesCount = (data.Length - FixedBytes) / ReceiptLine.SizeInBytes;
+        for (var i = 0; i < linesCount; i++)
         {
             lines[first + i] = ReceiptLine.Read(data[DataBytesOf(i)..]);
         }
 
-        return new(entry.SegmentBaseOffset, entry.Position, first, BinaryPrimitives.ReadInt64BigEndian(data[8..]));
+        return new(entry.SegmentBaseOffset, entry.Position, first, BinaryPrimitives.ReadInt64BigEndian(data[8..]))
+        {
+            LinesCount = linesCount,
+        };
     }
 
     /// <summary>Fills the space of an entry.</summary>

@@ -2,7 +2,8 @@ namespace FastLog.Storage;
 
 /// <summary>
 /// Decides which entries of a journal count, and tells a torn end from damage. Sequences have no gaps, and receipts
-/// say which of them were synced and are still needed. One of those that is not found is lost. Later ones may be torn.
+/// say which of them were synced and are still needed. One of those that is not found is lost. Later ones may be torn,
+/// and no round behind a torn one counts.
 /// </summary>
 internal sealed class JournalSurvey
 {
@@ -70,6 +71,8 @@ internal sealed class JournalSurvey
             UnsyncedSequence = Math.Max(UnsyncedSequence, found.Concat(_journal.Lines.Keys).Max() + 1);
         }
 
+        var end = FindEndOfTornRound(found, Math.Max(obsolete, UnsyncedSequence));
+        Entries.RemoveAll(entry => entry.Sequence >= end);
         for (var sequence = obsolete; sequence < UnsyncedSequence; sequence++)
         {
             if (found.Contains(sequence))
@@ -89,8 +92,25 @@ internal sealed class JournalSurvey
         }
     }
 
+    // A round has one entry of a log at most, so the rest of a torn round leaves no hole in any log. It counts as far
+    // as a receipt lists it, in case the tear is damage to a round that was acknowledged.
+    private long FindEndOfTornRound(HashSet<long> found, long sequence)
+    {
+        while (found.Contains(sequence))
+        {
+            sequence++;
+        }
+
+        return _journal.Receipts
+            .Where(receipt => receipt.FirstListedSequence <= sequence)
+            .Select(receipt => receipt.FirstListedSequence + receipt.LinesCount)
+            .Where(end => end > sequence)
+            .DefaultIfEmpty(sequence)
+            .Min();
+    }
+
     // The round before has left its trailer in the next block, and then zeros. Later blocks may have held anything.
-    // This round begins with a receipt of the trailer's size, so its other entries in that block replace zeros.
+    // A round that begins there has a receipt of the trailer's size, so its other entries in that block replace zeros.
     private bool IsLastRoundDamaged(HashSet<long> found)
     {
         var synced = Entries.Find(entry => entry.Sequence == UnsyncedSequence - 1);

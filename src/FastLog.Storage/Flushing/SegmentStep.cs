@@ -15,7 +15,7 @@ internal sealed class SegmentStep(ILogHome home, DiskBatch batch)
     private readonly List<Part> _parts = [];
     private readonly List<(LogCommits Log, DiskRequest Request)> _calls = [];
 
-    /// <param name="commits">Logs whose appends wait. No other step commits them meanwhile.</param>
+    /// <param name="commits">Logs whose appends wait. No later step commits them meanwhile.</param>
     /// <param name="catchUps">Logs whose segments are to take over from the journal, which goes on for them.</param>
     /// <exception cref="DiskException">A write or a sync failed; the directory must go offline.</exception>
     public CommitTally Run(List<IScheduledLog> commits, List<IScheduledLog> catchUps)

@@ -13,14 +13,14 @@ internal sealed class WriteOutQueue
 
     /// <summary>So many rounds of the journal may pass while one step of the segments runs.</summary>
     private const int RoundsPerStepMax = 3;
-
-    /// <summary>Write-out that has fallen behind makes up for so many steps.</summary>
-    private const int OwedStepsMax = 4;
     private const int StepLogsMax = 32;
 
     private readonly Queue<IScheduledLog> _due = [];
     private readonly HashSet<IScheduledLog> _queued = [];
+
+    // It follows the largest round since the last step, because large and small rounds often alternate.
     private long _stepBytesMax;
+    private bool _hasStepped;
 
     /// <summary>What may be written out now. It is negative while write-out is ahead.</summary>
     public long AllowedBytes { get; private set; }
@@ -37,8 +37,9 @@ internal sealed class WriteOutQueue
     /// <param name="isCatchUpDue">Whether catch-ups wait for the allowance, which must then not lapse.</param>
     public void NoteJournaled(List<IScheduledLog> logs, long sizeInBytes, int pieceBytes, bool isCatchUpDue = false)
     {
-        _stepBytesMax = RoundsPerStepMax * (pieceBytes + sizeInBytes);
-        var keptBytesMax = _due.Count > 0 || isCatchUpDue ? OwedStepsMax * _stepBytesMax : pieceBytes;
+        _stepBytesMax = Math.Max(_hasStepped ? 0 : _stepBytesMax, RoundsPerStepMax * (pieceBytes + sizeInBytes));
+        _hasStepped = false;
+        var keptBytesMax = _due.Count > 0 || isCatchUpDue ? long.MaxValue : pieceBytes;
         var aheadBytesMax = 2 * (pieceBytes + sizeInBytes);
         AllowedBytes = Math.Clamp(AllowedBytes, -aheadBytesMax, keptBytesMax) + (long)(AllowancePerByte * sizeInBytes);
         foreach (var log in logs)
@@ -60,6 +61,7 @@ internal sealed class WriteOutQueue
     public void Take(int pieceBytes, List<IScheduledLog> step, long bytesMax = int.MaxValue)
     {
         var leftBytes = AllowedBytes - bytesMax;
+        _hasStepped = true;
         foreach (var log in step)
         {
             NoteSync(log);

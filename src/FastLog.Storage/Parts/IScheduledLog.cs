@@ -8,7 +8,7 @@ internal interface IScheduledLog
 {
     bool IsMetadata { get; }
 
-    /// <summary>What the newest segment has to commit.</summary>
+    /// <summary>What the newest segment has to commit, beyond the rounds of the journal that are in flight.</summary>
     int UncommittedBytes { get; }
 
     /// <summary>What is durable only in the journal. It is too high for a while after a truncation.</summary>

@@ -12,6 +12,9 @@ public sealed class LogCommits(SegmentSet set) : IScheduledLog
     private long _lastFlushMs;
     private long _journaledBytes;
     private bool _isSuspended;
+
+    // How far the rounds of the journal that are in flight have taken the log. The next round goes on from there.
+    private (LogSegment? Segment, long CutsCount, int Position) _journaling;
     private volatile int _cachedTailBytes = int.MaxValue;
 
     public SegmentSet Set => set;
@@ -51,7 +54,7 @@ public sealed class LogCommits(SegmentSet set) : IScheduledLog
         get
         {
             var active = set.Segments[^1];
-            return active.SizeInBytes - active.Appender.CommittedBytes;
+            return active.SizeInBytes - TakenBytesOf(active);
         }
     }
 
@@ -90,7 +93,10 @@ public sealed class LogCommits(SegmentSet set) : IScheduledLog
     /// Takes stock of what is to be made durable; false when there is nothing, or the log is gone. Called by the
     /// directory's commit round only, as is <see cref="CompleteFlush"/>.
     /// </summary>
-    public bool TryBeginFlush(ILogHome home, out PendingFlush flush, bool syncsNames = true)
+    /// <param name="home">The directory whose flusher asks.</param>
+    /// <param name="flush">What is to be committed.</param>
+    /// <param name="isForJournal">Whether it is for a round of the journal, which follows those in flight.</param>
+    public bool TryBeginFlush(ILogHome home, out PendingFlush flush, bool isForJournal = false)
     {
         // Before looking, so that whoever appends from here on queues the log again.
         Interlocked.CompareExchange(ref _queuedAt, null, home);
@@ -110,9 +116,20 @@ public sealed class LogCommits(SegmentSet set) : IScheduledLog
             if (set.LogEndOffset == set.Offsets.CommittedEndOffset && !set.HasUnsyncedNames)
                 return false;
             flush = TakeStock(set.HasUnsyncedNames);
-            set.HasUnsyncedNames &= !syncsNames;
-            return true;
+            set.HasUnsyncedNames &= isForJournal;
+            var takenBytes = TakenBytesOf(flush.Segments[^1]);
+            if (!isForJournal || takenBytes == flush.FromPosition)
+                return true;
+            flush = flush with { FromPosition = takenBytes };
+            return flush.SizeInBytes > 0 || flush.HasRolled;
         }
+    }
+
+    /// <summary>A round of the journal has taken a flush. <see cref="CompleteFlush"/> must follow, whatever its end.</summary>
+    public void NoteJournaling(in PendingFlush flush)
+    {
+        using (set.InMemory())
+            _journaling = (flush.Segments[^1], flush.CutsCount, flush.ToPosition);
     }
 
     /// <summary>
@@ -150,16 +167,21 @@ public sealed class LogCommits(SegmentSet set) : IScheduledLog
     /// <param name="isInFile">The segment's file was synced; else the journal vouches for it.</param>
     public void CompleteFlush(in PendingFlush flush, bool isInFile)
     {
-        if (!flush.IsCommitted)
-            return;
         ILogEvents? listener = null;
         using (set.InMemory())
         {
+            if (!isInFile && _journaling == (flush.Segments[^1], flush.CutsCount, flush.ToPosition))
+                _journaling = default;
+            if (!flush.IsCommitted)
+                return;
             // A cut meanwhile has synced what it left, and what this flush committed may be gone.
             if (StillCounts(flush))
             {
-                flush.Segments[^1].Appender.CommittedBytes = flush.ToPosition;
-                _journaledBytes = isInFile ? 0 : _journaledBytes + flush.SizeInBytes;
+                // A later flush may have been counted first.
+                var appender = flush.Segments[^1].Appender;
+                var newBytes = Math.Max(0, flush.ToPosition - appender.CommittedBytes);
+                appender.CommittedBytes += newBytes;
+                _journaledBytes = isInFile ? 0 : _journaledBytes + newBytes;
                 listener = set.Offsets.Commit(flush.TargetOffset) ? Listener : null;
                 if (isInFile)
                     set.Offsets.AdvanceRecoveryPoint(flush.TargetOffset);
@@ -244,6 +266,10 @@ public sealed class LogCommits(SegmentSet set) : IScheduledLog
         synced.Segments[^1].Appender.Uncache(
             synced.ToPosition - Math.Min(keptBytes, set.Store.Resources.Options.CachedTailBytes));
     }
+
+    private int TakenBytesOf(LogSegment segment) => Math.Max(
+        segment.Appender.CommittedBytes,
+        _journaling.Segment == segment && _journaling.CutsCount == set.CutsCount ? _journaling.Position : 0);
 
     private bool StillCounts(in PendingFlush flush) => !_isSuspended && flush.CutsCount == set.CutsCount;
 

@@ -1,4 +1,4 @@
-using FastLog.Storage.Flushing;
+using FastLog.Storage.Tests.Flushing;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FastLog.Storage.Tests.Directories;
@@ -116,12 +116,11 @@ public sealed class ConcurrentSyncTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_large_round_is_prepared_during_a_sync_and_written_only_if_that_succeeds(bool fails)
+    public async Task A_round_that_passes_another_is_acknowledged_only_if_that_succeeds_too(bool fails)
     {
         const int ValueBytes = 60_000;
         var disk = new SimulatedFileSystem(1);
-        var (directory, logs) = Open(disk, 2 + (CommitSchedule.EarlyRoundBytesMin / ValueBytes), 64 << 20);
-        var journalPath = Path.Combine("/data", CommitJournal.FileName);
+        var (directory, logs) = Open(disk, logsCount: 20, 64 << 20);
         Append(logs[0], Small);
         directory.Flusher.WaitUntilIdle();
         using var sync = new Barrier(2);
@@ -129,20 +128,20 @@ public sealed class ConcurrentSyncTests
         Append(logs[0], Small);
         Assert.True(sync.SignalAndWait(60_000));
         disk.OnSyncing = null;
-        var writesCount = 0;
-        disk.OnWritten = (path, _) => Interlocked.Add(ref writesCount, path == journalPath ? 1 : 0);
+        var hasPassed = false;
+        disk.OnSynced = () => Volatile.Write(ref hasPassed, true);
 
-        Array.ForEach(logs[1..], log => Append(log, TestBatches.Make(1, new string('v', ValueBytes))));
-        await Wait.UntilAsync(() => logs[1].Commits.JournaledSequence > 0);
-        directory.WriteBehind();
-        Assert.Equal((0, 1), (writesCount, logs.Sum(log => log.DurableEndOffset)));
+        directory.HoldCommits();
+        Array.ForEach(logs, log => Append(log, TestBatches.Make(1, new string('v', ValueBytes))));
+        directory.ReleaseCommits();
+        await Wait.UntilAsync(() => Volatile.Read(ref hasPassed));
+        Assert.Equal(1, logs.Sum(log => log.DurableEndOffset));
         disk.Fault = (call, _) => fails && call == "fdatasync" ? DiskException.InputOutputError : 0;
         Assert.True(sync.SignalAndWait(60_000));
         directory.Flusher.WaitUntilIdle();
         directory.StopFlusher();
 
-        Assert.Equal(fails, writesCount == 0);
-        Assert.Equal(fails ? 1 : logs.Length + 1, logs.Sum(log => log.DurableEndOffset));
+        Assert.Equal(fails ? 1 : logs.Length + 2, logs.Sum(log => log.DurableEndOffset));
         disk.Fault = null;
         await AssertDurableSurvives(disk, logs, survival: 0);
     }
@@ -255,9 +254,9 @@ public sealed class ConcurrentSyncTests
         Assert.All(logs, log => Assert.Equal(0, log.RecoveryPoint));
 
         // One log goes on until the journal is back in its first half.
-        for (var position = 0L; position <= directory.JournalPosition; directory.Flusher.WaitUntilIdle())
+        for (var position = 0L; position <= directory.Journal!.Position; directory.Flusher.WaitUntilIdle())
         {
-            position = directory.JournalPosition;
+            position = directory.Journal!.Position;
             Append(logs[0], TestBatches.Make(1, new string('v', 10_000)));
         }
 

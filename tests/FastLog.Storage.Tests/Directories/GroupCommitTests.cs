@@ -1,4 +1,5 @@
 using FastLog.Storage.Flushing;
+using FastLog.Storage.Tests.Flushing;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FastLog.Storage.Tests;

@@ -1,4 +1,4 @@
-using FastLog.Storage.Flushing;
+using FastLog.Storage.Tests.Flushing;
 
 namespace FastLog.Storage.Tests;
 
@@ -90,11 +90,11 @@ public sealed class JournalOrderTests
             foreach (PartitionLog log in stand.Logs.AsSpan(1))
                 log.Append(TestBatches.Sequence(TestBatches.Make(1, new string('x', 1200))), AppendOrigin.Client, 0);
             // The first write of a round that begins at the first half again is the one to be torn.
-            long before = stand.Directory.JournalPosition;
+            long before = stand.Directory.Journal!.Position;
             int syncs = 0;
             stand.Simulation!.Fault = (call, path) =>
             {
-                if (call != "fdatasync" || path != journal || stand.Directory.JournalPosition >= before)
+                if (call != "fdatasync" || path != journal || stand.Directory.Journal!.Position >= before)
                     return 0;
                 syncs++;
                 return DiskException.InputOutputError;

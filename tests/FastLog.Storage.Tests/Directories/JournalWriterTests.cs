@@ -1,3 +1,5 @@
+using FastLog.Storage.Flushing;
+
 namespace FastLog.Storage.Tests;
 
 /// <summary>On the kernel's files, where direct writes and the page cache have to agree.</summary>
@@ -24,7 +26,7 @@ public sealed class JournalWriterTests : IDisposable
         var expected = Enumerable.Repeat(Untouched, halfEnd + 10_000).ToArray();
         File.WriteAllBytes(_path, expected);
         using var file = new PosixFileSystem().Open(_path, FileOpenMode.ReadWrite);
-        var writer = new JournalWriter(() => file, halfBytes);
+        var writer = new JournalWriter(file, halfBytes);
 
         for (var lap = 0; lap < 2; lap++)
         {
@@ -33,7 +35,7 @@ public sealed class JournalWriterTests : IDisposable
             file.Write(halfStart, expected.AsSpan(halfStart, 63));
             for (var position = halfStart + 63; position < halfEnd;)
             {
-                writer.Begin(halfStart, halfEnd, position);
+                writer.Begin(halfStart, halfEnd, position, (long)roundEntriesMax * entryBytesMax);
                 for (var entries = random.Next(roundEntriesMax + 1); entries > 0; entries--)
                 {
                     var (at, size) = ((int)writer.Position, random.Next(entryBytesMax));
@@ -45,7 +47,7 @@ public sealed class JournalWriterTests : IDisposable
                 // Some rounds fail before their end, and the next begins where they began.
                 if (random.Next(5) > 0)
                 {
-                    writer.End();
+                    writer.End(trailer: default, RoundPlace.RoundUp(writer.Position, IFile.BlockBytes));
                     position = (int)writer.Position;
                 }
             }

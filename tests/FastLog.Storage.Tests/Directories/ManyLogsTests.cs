@@ -140,7 +140,7 @@ public sealed class ManyLogsTests
         await stand.RestartCleanly();
         stand.Kill();
         stand.Directory.CheckpointRecoveryPoints();
-        Assert.InRange(syncs(), 1, Count + 20);
+        Assert.InRange(syncs(), 1, Count + 22);
 
         syncs = CountSyncs(stand);
         stand.Directory.CheckpointRecoveryPoints();

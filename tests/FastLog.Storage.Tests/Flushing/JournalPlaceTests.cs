@@ -40,7 +40,7 @@ public sealed class JournalPlaceTests
     public async Task Earlier_releases_are_kept_out_until_a_clean_stop()
     {
         var stand = Commit(Fast);
-        Assert.StartsWith("version=2", new SideFile(_disk, FormatPath).ReadText());
+        Assert.StartsWith("version=3\njournal=", new SideFile(_disk, FormatPath).ReadText());
         FormatFile.Check(_disk, stand.RootPath);
         LogVerifier.Verify(_disk, stand.RootPath, finding => Assert.Fail(finding.Problem));
 

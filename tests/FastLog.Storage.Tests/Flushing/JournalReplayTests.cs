@@ -26,7 +26,7 @@ public sealed class JournalReplayTests
             stand.Flush();
 
             Assert.True(stand.Log.Commits.NeedsCatchUp);
-            Assert.Equal(0, stand.Directory.JournalPosition % IFile.BlockBytes);
+            Assert.Equal(0, stand.Directory.Journal!.Position % IFile.BlockBytes);
         }
     }
 
@@ -35,7 +35,7 @@ public sealed class JournalReplayTests
     {
         var stand = FillJournal();
         var path = Path.Combine(stand.RootPath, CommitJournal.FileName);
-        var inLastEntry = stand.Directory.JournalPosition - IFile.BlockBytes;
+        var inLastEntry = stand.Directory.Journal!.Position - IFile.BlockBytes;
         stand.Simulation!.OnWritten = (written, _) =>
         {
             if (written.EndsWith(SegmentNames.Log, StringComparison.Ordinal))

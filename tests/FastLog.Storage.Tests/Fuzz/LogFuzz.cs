@@ -26,7 +26,13 @@ internal sealed class LogFuzz
     private readonly bool _isPlanned;
     private readonly FailingCalls _failing;
 
-    public LogFuzz(int seed, long flushMessages, bool isPlanned = false, bool takesSnapshots = false)
+    /// <param name="seed">Decides the whole history.</param>
+    /// <param name="flushMessages">The logs' flush.messages.</param>
+    /// <param name="isPlanned">Whether the disk has a limit that the logs reach.</param>
+    /// <param name="takesSnapshots">Whether there are <see cref="SnapshotSteps"/>.</param>
+    /// <param name="overlaps">Null for a history without <see cref="OverlappingRounds"/>.</param>
+    public LogFuzz(
+        int seed, long flushMessages, bool isPlanned = false, bool takesSnapshots = false, RoundMistake? overlaps = null)
     {
         _random = new Random(seed);
         _isPlanned = isPlanned;
@@ -45,6 +51,7 @@ internal sealed class LogFuzz
         _stepsPerCrash = _random.Next(3) == 0 ? 400 : 25;
         // Sometimes no journal; sometimes one so small that not every round fits.
         int journalBytes = _random.Next(5) == 0 ? 0 : 1000 + _random.Next(1 << (10 + _random.Next(5)));
+        journalBytes += overlaps is null ? 0 : 8_000;
         var (kernel, takenPercent) = (new Random(seed), seed % 7 < 4 ? 0 : seed % 7 < 6 ? 5 : 100);
         LogDirectoryOptions options = LogStand.Options with
         {
@@ -81,7 +88,11 @@ internal sealed class LogFuzz
             _logs[i] = new FuzzedLog(_random, _stand, i, _failing);
         _journalDamage = new JournalDamage(new Random(seed), _stand, _logs);
         Snapshots = takesSnapshots ? new SnapshotSteps(_random, _stand, _logs) : null;
+        Rounds = overlaps is { } mistake ? new OverlappingRounds(_random, _stand, _logs, mistake) : null;
     }
+
+    /// <summary>Null in a history without such steps.</summary>
+    public OverlappingRounds? Rounds { get; }
 
     /// <summary>Null in a history without such steps.</summary>
     public SnapshotSteps? Snapshots { get; }
@@ -111,6 +122,8 @@ internal sealed class LogFuzz
             {
                 if (!stopsInside && _random.Next(_stepsPerCrash) == 0)
                     await Stop();
+                else if (Rounds is not null && _random.Next(4) == 0)
+                    Do("rounds in flight", OverlapRounds);
                 else if (Snapshots is not null && _random.Next(3) == 0)
                     Do("transact or snapshot", Snapshots.Step);
                 else
@@ -309,6 +322,12 @@ internal sealed class LogFuzz
             Assert.All(_logs, (log, i) => Assert.InRange(acknowledged[i], 0, log.Log.LogEndOffset));
     }
 
+    private void OverlapRounds()
+    {
+        if (!Rounds!.TryStep())
+            Do("failed round", () => Recover(_random.Next(2) == 0 ? Disk.Kill : () => Disk.Crash()));
+    }
+
     private void AppendInsideFlush(FuzzedLog log)
     {
         Disk.OnSynced = () =>
@@ -400,6 +419,7 @@ internal sealed class LogFuzz
         Disk.Fault = null;
         Disk.CapacityBytes = long.MaxValue;
         Snapshots?.Damage();
+        Rounds?.AfterCrash();
         while (!TryStart())
             Count("crash in recovery");
         Snapshots?.NoteStart();

@@ -1,3 +1,5 @@
+using FastLog.Storage.Tests.Fuzz;
+
 namespace FastLog.Storage.Tests;
 
 /// <summary>
@@ -90,6 +92,41 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task So_do_those_with_several_rounds_of_the_journal_in_flight()
+    {
+        var operations = Setting("FASTLOG_FUZZ_OPERATIONS", 240_000) / Histories / 5;
+        var (reorderedCount, failedCount) = (0, 0);
+        for (var seed = TestSeed.Value; seed < TestSeed.Value + SeedsCount; seed++)
+        {
+            var fuzz = await Run(seed, operations, overlaps: RoundMistake.None);
+            reorderedCount += fuzz.Rounds!.ReorderedCount;
+            failedCount += fuzz.Counts.GetValueOrDefault("failed round");
+        }
+
+        output.WriteLine($"{reorderedCount} rounds passed an earlier one, and {failedCount} failed");
+        Assert.NotEqual(0, reorderedCount);
+        Assert.NotEqual(0, failedCount);
+    }
+
+    [Theory]
+    [InlineData(RoundMistake.EarlyAnswer, "durable up to")]
+    [InlineData(RoundMistake.ReplayBeyondHole, "taken for damaged")]
+    public async Task A_planted_mistake_with_rounds_in_flight_is_noticed(RoundMistake mistake, string finding)
+    {
+        for (var seed = 1; seed <= 10; seed++)
+        {
+            if (await Record.ExceptionAsync(() => Run(seed, 1_000, overlaps: mistake)) is { } failure)
+            {
+                Assert.Contains(finding, failure.InnerException!.Message, StringComparison.Ordinal);
+                await Run(seed, 1_000, overlaps: RoundMistake.None);
+                return;
+            }
+        }
+
+        Assert.Fail("No history has noticed the mistake.");
+    }
+
+    [Fact]
     public Task A_crash_inside_a_write_that_a_full_disk_refuses_leaves_no_batch() => Run(36454908, 10_000);
 
     [Fact]
@@ -137,9 +174,10 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
         long flushMessages = 1,
         bool isPlanned = false,
         bool failsCalls = false,
-        bool takesSnapshots = false)
+        bool takesSnapshots = false,
+        RoundMistake? overlaps = null)
     {
-        LogFuzz fuzz = new(seed, flushMessages, isPlanned, takesSnapshots);
+        LogFuzz fuzz = new(seed, flushMessages, isPlanned, takesSnapshots, overlaps);
         try
         {
             await (failsCalls ? fuzz.RunWithFailingCalls(operations) : fuzz.Run(operations));

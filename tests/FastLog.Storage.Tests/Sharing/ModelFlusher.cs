@@ -19,7 +19,9 @@ internal sealed class ModelFlusher : IScheduledJournal
     private readonly CommitSchedule _schedule;
     private readonly HashSet<IScheduledLog> _halfLogs = [];
     private readonly HashSet<IScheduledLog> _declined = [];
-    private readonly Stack<CommitStep> _idleSteps = new([new(), new(), new()]);
+    private readonly Stack<CommitStep> _idleSteps =
+        new(Enumerable.Range(0, CommitJournal.LanesCount + 1).Select(_ => new CommitStep()));
+
     private double _wakeAt;
     private long _usedBytes;
     private long _otherBytes = 1;
@@ -73,6 +75,7 @@ internal sealed class ModelFlusher : IScheduledJournal
         {
             var log = (ModelLog)step.Commits[i];
             (log.IsQueued, ends[i], sizeInBytes) = (false, log.LogEndOffset, sizeInBytes + log.UncommittedBytes);
+            log.TakenOffset = log.LogEndOffset;
         }
 
         if (step.IsJournal)

@@ -16,7 +16,10 @@ internal sealed class ModelLog(DiskDevice device) : IScheduledLog
 
     public bool IsMetadata { get; init; }
 
-    public int UncommittedBytes => (int)(LogEndOffset - _committedOffset);
+    /// <summary>How far steps have taken the log.</summary>
+    public long TakenOffset { get; set; }
+
+    public int UncommittedBytes => (int)(LogEndOffset - TakenOffset);
 
     public long JournaledBytes => Math.Max(0, _committedOffset - RecoveryPoint);
 
@@ -33,7 +36,7 @@ internal sealed class ModelLog(DiskDevice device) : IScheduledLog
 
     public void Commit(long endOffset)
     {
-        _committedOffset = endOffset;
+        _committedOffset = Math.Max(_committedOffset, endOffset);
         while (_appends.TryPeek(out var append) && append.EndOffset <= endOffset)
         {
             _appends.Dequeue().OnCommitted();

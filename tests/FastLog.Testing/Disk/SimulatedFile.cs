@@ -8,6 +8,7 @@ namespace FastLog.Testing.Disk;
 internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode inode, string path) : IFile
 {
     private readonly int _boot = files.Boot;
+    private int _reportedFailuresCount = inode.FailedSyncsCount;
     private bool _isClosed;
 
     public string Path => path;
@@ -118,7 +119,15 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
             catch (DiskException)
             {
                 inode.FailSync();
+                _reportedFailuresCount = inode.FailedSyncsCount;
                 throw;
+            }
+
+            // As in Linux, each descriptor that was open hears once of a failed sync.
+            if (_reportedFailuresCount != inode.FailedSyncsCount)
+            {
+                _reportedFailuresCount = inode.FailedSyncsCount;
+                throw new DiskException("fdatasync", path, DiskException.InputOutputError);
             }
 
             if (!files.SkipsSync)

@@ -26,6 +26,8 @@ internal sealed class SimulatedInode
     /// <summary>A position that the device cannot read; -1 for none.</summary>
     public long UnreadablePosition { get; set; } = -1;
 
+    public int FailedSyncsCount { get; private set; }
+
     public bool HasUnsyncedChanges => _unsynced.Count > 0;
 
     public int Read(long position, Span<byte> buffer)
@@ -76,6 +78,7 @@ internal sealed class SimulatedInode
     /// <summary>As in Linux, programs still see the bytes of a failed sync, and no later sync writes them.</summary>
     public void FailSync()
     {
+        FailedSyncsCount++;
         for (var i = 0; i < _unsynced.Count; i++)
         {
             _unsynced[i] = _unsynced[i] with { HasFailed = true };
