@@ -4,7 +4,7 @@ using static System.FormattableString;
 namespace FastLog.Cluster.Capacity;
 
 /// <summary>
-/// What a GB costs in the two steps of a log directory that more cores do not speed up. They get no load: a step
+/// What a GB costs in the two steps of a log directory that only a few threads run. They get no load: a step
 /// that always runs can still take more, by growing.
 /// </summary>
 internal static class SerialSteps

@@ -10,9 +10,6 @@ public sealed class DiskDevice
     /// </summary>
     private const double RecentSeconds = 1;
 
-    /// <summary>After a tiny commit, another is expected for this time. Consumers commit every five seconds.</summary>
-    private const double TinyCommitSeconds = 10;
-
     /// <summary>The shares of CommitLoad are means over about this time, so that advice does not come and go.</summary>
     private const double AdviceSeconds = 10;
 
@@ -46,7 +43,6 @@ public sealed class DiskDevice
     private long _movedBytes;
     private double _advancedAt;
     private double _quietAt;
-    private double _expectsTinyUntil;
     private CommitQueue _queue;
     private volatile bool _isBusy;
     private bool _isJournalApart;
@@ -124,7 +120,6 @@ public sealed class DiskDevice
         {
             _window.Add(round);
             _isJournalApart = round.IsJournalApart;
-            _expectsTinyUntil = round.HasTinyCommit ? Now + TinyCommitSeconds : _expectsTinyUntil;
         }
     }
 
@@ -311,7 +306,6 @@ public sealed class DiskDevice
             LatencySeconds = _latency.Seconds,
             BestBytes = _meter.BestBytes,
             IsSaturated = isSaturated && !lacksCores,
-            HasTinyCommits = Now < _expectsTinyUntil,
             LacksCores = lacksCores,
             IsJournalApart = _isJournalApart,
         };

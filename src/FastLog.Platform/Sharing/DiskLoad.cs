@@ -33,9 +33,6 @@ public readonly record struct DiskLoad
     /// </summary>
     public int RoundFactor { get; init; }
 
-    /// <summary>Whether there were tiny commits, such as those of offsets and transactions.</summary>
-    public bool HasTinyCommits { get; init; }
-
     /// <summary>Whether commits have queued for the device.</summary>
     public bool IsSaturated { get; init; }
 

@@ -28,9 +28,6 @@ public readonly record struct DiskPlan
     /// <summary>A round waits twice for the device's latency, so it takes work for so many of them.</summary>
     private const double RoundLatencies = 3;
 
-    /// <summary>A round that takes so many latencies has also waited for a cap of the device.</summary>
-    private const double LateLatencies = 2.6;
-
     /// <summary>Each round has a few requests of its own, so it takes work for at least so many.</summary>
     private const double RoundRequests = 8;
 
@@ -57,9 +54,6 @@ public readonly record struct DiskPlan
 
     /// <summary>How much of the device's time the commits of one round may take.</summary>
     public double RoundSeconds { get; private init; }
-
-    /// <summary>Whether a round takes all commits that wait instead, however long that takes.</summary>
-    public bool HasWholeRounds { get; private init; }
 
     /// <summary>A step is late after about the length of a round, and a piece before its writes and before its syncs.
     /// </summary>
@@ -123,10 +117,6 @@ public readonly record struct DiskPlan
             ShortRoundSeconds - takenSeconds, movesCommits ? RoundRequests / usable.Requests : 0);
         var roundSeconds = Math.Max(shortSeconds, RoundLatencies * load.LatencySeconds);
         var rate = limit.Bytes > 0 ? limit.Bytes : load.BestBytes;
-
-        // Where syncs are dear, short rounds cost rate. That pays only if other work gets to the device between them.
-        var areSyncsDear = limit.Bytes > LimitEvidence.SwingMax * scale.SmallCommitBytesMax * limit.Requests;
-        var hasNeighbours = load.HasTinyCommits || busyCount > BusyShareMin || isAnyUrgent;
         return new DiskPlan
         {
             Limit = usable,
@@ -135,8 +125,7 @@ public readonly record struct DiskPlan
             MovesCommits = movesCommits,
             AtOnceBytesMax = movesCommits ? scale.MovedCommitBytesMin - 1 : scale.SmallCommitBytesMax,
             RoundSeconds = roundSeconds * Math.Max(1, load.RoundFactor),
-            HasWholeRounds = areSyncsDear && !hasNeighbours,
-            LateSeconds = Math.Max(shortSeconds, LateLatencies * load.LatencySeconds) + (2 * takenSeconds),
+            LateSeconds = roundSeconds + (2 * takenSeconds),
             ForCommits = needs.LeftByBackground,
             CachedFrom = areRequestsScarce ? ChooseCached(backlogs, settings)
                 : isRateHigh ? Readers.Late : Readers.AtTail,

@@ -52,8 +52,6 @@ public struct DiskWindow
     /// <summary>Whether commits lacked requests, and such commits are enough of the load to matter.</summary>
     public readonly bool LacksRequests => _lacksRequests && (WroteOnce || 2 * _smallBytes > _recordBytes - CopiedBytes);
 
-    public readonly RecordFlow Records => new(Seconds, _recordBytes, _onceBytes);
-
     /// <summary>Whether small commits went to their segments.</summary>
     public readonly bool WroteOnce => _onceBytes > 0;
 

@@ -49,12 +49,6 @@ public readonly record struct LimitEvidence
     /// <inheritdoc cref="RoundSplit.LacksRequests"/>
     public bool LacksRequests { get; init; }
 
-    /// <summary>
-    /// Whether writing once has lowered the rate of records since the last finding. Producers with little in flight
-    /// then make no queue.
-    /// </summary>
-    public bool HasLostRecords { get; init; }
-
     /// <summary>Whether the limit was last confirmed too long ago.</summary>
     public bool IsUnverified { get; init; }
 
@@ -77,8 +71,6 @@ public readonly record struct LimitEvidence
         { HasProbeNextStep: true, HasQueued: false, HasWaitingBacklog: false } => LimitFinding.Unverified,
         { IsProbe: true } => LimitFinding.Confirmed,
         { HasQueued: true, FallsShort: true, WroteOnce: true, Limit.Bytes: > 0 } => LimitFinding.TooManyRequests,
-        { HasLostRecords: true, FallsShort: true, WroteOnce: true, IsFilled: false, Limit.Bytes: > 0 } =>
-            LimitFinding.TooManyRequests,
         { HasQueued: true, FallsShort: true, MayLengthenRounds: true, IsFilled: false } => LimitFinding.ShortRounds,
         { HasQueued: true, FallsShort: true, ShowsCap: true } => LimitFinding.ByteCap,
         { HasWaitingBacklog: true, IsFilled: true, Limit.Bytes: 0 } => LimitFinding.ByteCap,

@@ -43,8 +43,6 @@ public sealed class LimitMeter(PlannerScale scale)
     private double _confirmedBytes;
     private double _roundsChangedAt;
     private RequestCeiling _ceiling;
-    private RecordFlow _records;
-    private RecordFlow _recordsBefore;
 
     public DiskLimit Limit { get; private set; }
 
@@ -83,7 +81,7 @@ public sealed class LimitMeter(PlannerScale scale)
     public void Observe(in DiskWindow window, bool isSaturated)
     {
         var rates = _recent[_windowsCount++ % WindowsCount] = window.Rates(scale);
-        (_now, _records) = (_now + window.Seconds, _records + window.Records);
+        _now += window.Seconds;
         _queuedCount = isSaturated && rates.Bytes >= BytesPerSecondMin ? Math.Min(_queuedCount + 1, WindowsCount) : 0;
         var evidence = Gather(window);
         BestBytes = Math.Max(BestBytes, evidence.Least.Bytes);
@@ -97,7 +95,7 @@ public sealed class LimitMeter(PlannerScale scale)
         }
 
         var before = (Limit, ProbeRequests, RoundFactor);
-        (_unjudgedCount, _recordsBefore, _records) = (0, _records, default);
+        _unjudgedCount = 0;
         Act(evidence);
         if ((Limit, ProbeRequests, RoundFactor) != before && evidence.Finding != LimitFinding.Nothing)
         {
@@ -131,7 +129,6 @@ public sealed class LimitMeter(PlannerScale scale)
             HasWaitingBacklog = last.HasWaitingBacklog,
             WroteOnce = last.WroteOnce,
             LacksRequests = last.LacksRequests,
-            HasLostRecords = _records.HasLostSince(_recordsBefore),
             IsUnverified = _now - _verifiedAt >= (isLowered ? LoweredSeconds : VerifiedSeconds),
             IsProbe = ProbeRequests is not null,
             HasProbeNextStep = ProbeRequests > RequestsMin,
@@ -196,11 +193,10 @@ public sealed class LimitMeter(PlannerScale scale)
     {
         // A window within one long step has planned no requests, and so says nothing about them.
         var requests = seen.Most.Requests > 0 ? Math.Min(seen.Most.Requests, Limit.Requests) : Limit.Requests;
-        var share = (seen.HasQueued ? seen.Most : seen.Median).Bytes / Limit.Bytes;
+        var share = seen.Most.Bytes / Limit.Bytes;
 
         // Too few requests would overload the device with second copies, so only a clear finding cuts deep.
-        var isClear = _ceiling.HasSameCauseAt(_now) || !seen.HasQueued;
-        var lowered = isClear ? requests * share * share : Limit.Requests * share;
+        var lowered = _ceiling.HasSameCauseAt(_now) ? requests * share * share : Limit.Requests * share;
         _ceiling = _ceiling.After(seen.Most with { Requests = requests }, Limit, _now);
         Limit = Limit with { Requests = Math.Min(requests, lowered) };
     }

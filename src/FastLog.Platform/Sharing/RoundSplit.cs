@@ -29,9 +29,6 @@ public struct RoundSplit(in DiskPlan plan, PlannerScale scale, bool isJournalApa
 
     public int SmallCommitsCount { get; private set; }
 
-    /// <summary>Whether a commit has records, but too few to gain anything by waiting.</summary>
-    public bool HasTinyCommit { get; private set; }
-
     /// <summary>The bytes of the small commits that went to their segments.</summary>
     public long MovedBytes { get; private set; }
 
@@ -52,7 +49,6 @@ public struct RoundSplit(in DiskPlan plan, PlannerScale scale, bool isJournalApa
         if (sizeInBytes < scale.MovedCommitBytesMin)
         {
             Fixed += isJournalApart ? DiskCost.OfStream(sizeInBytes, scale) : cost;
-            HasTinyCommit |= sizeInBytes > 0;
         }
         else
         {
@@ -66,7 +62,6 @@ public struct RoundSplit(in DiskPlan plan, PlannerScale scale, bool isJournalApa
     {
         var cost = DiskCost.ToSegment(sizeInBytes, scale, isCached);
         (Cost, Fixed, RecordBytes) = (Cost + cost, Fixed + cost, RecordBytes + sizeInBytes);
-        HasTinyCommit |= sizeInBytes > 0 && sizeInBytes < scale.MovedCommitBytesMin;
     }
 
     /// <summary>Sends a small commit to its segment if that shortens the round. The largest is offered first.</summary>

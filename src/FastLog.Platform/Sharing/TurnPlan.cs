@@ -25,23 +25,17 @@ public readonly record struct TurnPlan
     private const double QueueShare = 0.35;
 
     /// <summary>Beside producers that write this share of the device, no consumer catches up from the disk.</summary>
-    private const double HopelessShare = 0.52;
+    private const double HopelessShare = 0.5;
 
-    /// <summary>Up to this share a late consumer is worth the whole bound on latency.</summary>
-    private const double HopefulShare = 0.42;
-
-    /// <summary>A small piece is worth so many of the device's mean requests, or commits would get too few.</summary>
-    private const double PieceRequests = 3;
     private const int PieceBytesMin = 64 * 1024;
     private const int PieceBytesMax = 8 * 1024 * 1024;
 
     private readonly double _bytesPerSecond;
-    private readonly double _bytesMin;
     private readonly double _sharedBytes;
     private readonly double _urgentBytes;
     private readonly double _queueSecondsMin;
     private readonly double _queueSecondsMax;
-    private readonly double _consumersWorth;
+    private readonly bool _helpsConsumers;
 
     /// <param name="limit">What the device is known to do.</param>
     /// <param name="load">What it has lately been asked to do.</param>
@@ -51,21 +45,18 @@ public readonly record struct TurnPlan
     public TurnPlan(DiskLimit limit, in DiskLoad load, double busyCount, double roundSeconds, int latencyMsMax)
     {
         _bytesPerSecond = Math.Max(1, limit.Bytes);
-        var bytesMin = Math.Clamp(PieceRequests * _bytesPerSecond / limit.Requests, PieceBytesMin, 2 * PieceBytesMin);
         var pieceBytes = _bytesPerSecond * Math.Max(PieceSeconds, 2 * load.LatencySeconds);
-        PieceBytes = (int)Math.Clamp(pieceBytes, bytesMin, PieceBytesMax);
+        PieceBytes = (int)Math.Clamp(pieceBytes, PieceBytesMin, PieceBytesMax);
         _urgentBytes = Math.Max(PieceBytes, UrgentFactor * PieceSeconds * _bytesPerSecond);
 
         // Small commits on another device wait behind no piece, so pieces may be large enough to leave no gaps.
         var allBytes = load.IsJournalApart ? Math.Sqrt(PieceBytes * _urgentBytes) : pieceBytes;
         _sharedBytes = allBytes / Math.Max(1, busyCount);
-        _bytesMin = Math.Max(PieceBytesMin, bytesMin / Math.Max(1, busyCount));
         _queueSecondsMin = QueuedRounds * roundSeconds;
         _queueSecondsMax = QueueShare * latencyMsMax / 1000;
 
         // Only small commits get cheaper by waiting.
-        var hope = (HopelessShare - (load.RecordBytes / _bytesPerSecond)) / (HopelessShare - HopefulShare);
-        _consumersWorth = 2 * load.SmallBytes > load.RecordBytes ? Math.Clamp(hope, 0, 1) : 0;
+        _helpsConsumers = 2 * load.SmallBytes > load.RecordBytes && load.RecordBytes < HopelessShare * _bytesPerSecond;
     }
 
     /// <summary>The size of a piece behind which a commit waits for about two milliseconds.</summary>
@@ -76,7 +67,7 @@ public readonly record struct TurnPlan
     /// <param name="hasCommits">Whether the device makes commits. Otherwise there is nothing to protect.</param>
     public int InFlightBytesOf(in Backlog backlog, bool hasCommits)
     {
-        var bytes = Math.Max(_bytesMin, _sharedBytes * (1 + (PressingShare * PressureOf(backlog))));
+        var bytes = Math.Max(PieceBytesMin, _sharedBytes * (1 + (PressingShare * PressureOf(backlog))));
         bytes *= Math.Pow(Math.Max(1, _urgentBytes / bytes), ExcessOf(backlog));
         return hasCommits ? (int)Math.Min(bytes, PieceBytesMax) : PieceBytesMax;
     }
@@ -98,6 +89,8 @@ public readonly record struct TurnPlan
     private static double ExcessOf(in Backlog backlog) => Math.Max(0, backlog.Urgency - 1);
 
     /// <summary>How much of the bound on latency a class may use, from 0 to 1.</summary>
-    private double PressureOf(in Backlog backlog) => Math.Min(1, backlog.Urgency)
-        * (backlog.IsHarmNear ? 1 : backlog.Kind == BacklogKind.Consumers ? _consumersWorth : 0);
+    private double PressureOf(in Backlog backlog) =>
+        backlog.IsHarmNear || (backlog.Kind == BacklogKind.Consumers && _helpsConsumers)
+            ? Math.Min(1, backlog.Urgency)
+            : 0;
 }

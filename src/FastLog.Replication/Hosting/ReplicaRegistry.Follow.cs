@@ -114,7 +114,7 @@ public sealed partial class ReplicaRegistry
             }
         }
 
-        if (delta.TouchedTopicIds.Count > 0 || delta.BrokerConfigsChanged
+        if (delta.TouchedTopicIds.Count > 0 || delta.BrokerConfigsChanged || AclImage.ChangesIn(delta).Any()
             || !delta.Before.Brokers.SequenceEqual(delta.After.Brokers, ReferenceEqualityComparer.Instance))
         {
             CountChange();

@@ -64,7 +64,7 @@ public sealed partial class ReplicaRegistry
     public IEnumerable<Replica> Replicas => _list.All;
 
     /// <summary>Grows with whatever may change the answer to a fetch although no log has grown: leader epochs, configs,
-    /// and the faults of brokers.</summary>
+    /// ACLs and the faults of brokers.</summary>
     public long ChangesCount => Volatile.Read(ref _changesCount);
 
     /// <summary>The time by which leaders judge their followers, in milliseconds.</summary>

@@ -334,6 +334,9 @@ public sealed partial class Partition : ILogListener
 
         // Only now may a follower join: until the start, this broker's disk alone committed records.
         Volatile.Write(ref _followers, followers);
+
+        // The session of a follower that came early watches the high watermark, which will now wait for that follower.
+        _watchers.Dismiss(static _ => true, ErrorCode.NotLeaderOrFollower);
     }
 
     private void AdvanceDurableEnd(long durableEnd)

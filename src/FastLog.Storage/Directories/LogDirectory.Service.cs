@@ -293,7 +293,7 @@ public sealed partial class LogDirectory
         {
             TryMarkClean(areMany);
         }
-        else if (areClosed && _journal is not null)
+        else if (areClosed)
         {
             // Logs that were never opened still need their recovery, but nothing from the journal.
             Guarded(WriteRecoveryPoints);

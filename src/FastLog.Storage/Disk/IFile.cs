@@ -52,6 +52,9 @@ public interface IFile : IReadableFile, IDisposable
     {
     }
 
+    /// <summary>Whether the page cache may hold some of a range. A file that cannot drop pages says no.</summary>
+    bool MayBeCached(long position, long length) => false;
+
     /// <summary>Reserves space up to a length without changing the length; does nothing where the disk cannot.</summary>
     void Allocate(long length);
 

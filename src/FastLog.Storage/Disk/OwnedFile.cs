@@ -36,6 +36,8 @@ internal sealed class OwnedFile(IFile file, DiskExecutor disk) : IFile
 
     public void Uncache(long position, long length) => For("fadvise").Uncache(position, length);
 
+    public bool MayBeCached(long position, long length) => For("mincore").MayBeCached(position, length);
+
     public void Allocate(long length) => For("fallocate").Allocate(length);
 
     public bool TryReserve(long position, long sizeInBytes) => For("fallocate").TryReserve(position, sizeInBytes);

@@ -260,6 +260,9 @@ internal sealed unsafe class PosixFile(string path, SafeFileHandle handle) : IFi
     // A hint: whatever it answers, nothing has changed for whoever reads.
     public void Uncache(long position, long length) => _ = Libc.Advise(handle, position, length, Libc.NotNeeded);
 
+    public bool MayBeCached(long position, long length) =>
+        length > 0 && !MissingPages.AreAll(handle, position, position + length);
+
     public void Dispose()
     {
         _direct?.Dispose();

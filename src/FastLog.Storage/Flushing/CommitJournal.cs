@@ -84,7 +84,7 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
                 && _file.Length >= found.FirstLength)
             {
                 _header = found;
-                _rounds.AddLane(new(_file, halfBytes));
+                _rounds.AddLane(new(_file, halfBytes, number: 0));
                 StartGeneration();
                 return;
             }
@@ -436,11 +436,11 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
         try
         {
             _descriptors.Add(files.Open(FilePath, FileOpenMode.ReadWrite));
-            _rounds.AddLane(new(_descriptors[^1], halfBytes));
+            _rounds.AddLane(new(_descriptors[^1], halfBytes, _descriptors.Count));
         }
-        catch (DiskException)
+        catch (Exception failure) when (failure is DiskException or OutOfMemoryException)
         {
-            // The process may have no descriptor to spare. The round then waits for a lane, which is only slower.
+            // The process has no descriptor or no memory to spare. The round then waits for a lane, which is only slower.
         }
     }
 
@@ -454,11 +454,11 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
             // Cutting gives back what lies behind the first part.
             _file.Truncate(_header.FirstLength + 1);
             _file.Truncate(_header.FirstLength);
-            _rounds.AddLane(new(_file, halfBytes));
+            _rounds.AddLane(new(_file, halfBytes, number: 0));
             StartGeneration();
             Place.SyncName();
         }
-        catch (DiskException)
+        catch
         {
             Dispose();
             files.DeleteFile(FilePath);

@@ -10,10 +10,25 @@ namespace FastLog.Storage.Flushing;
 /// <param name="file">A descriptor of its own. Linux reports a failed write once to each descriptor, so with a shared
 /// one the sync of a later round could take that report away from the round whose bytes are lost.</param>
 /// <param name="halfBytes">The size of a half.</param>
-internal sealed class JournalLane(IFile file, int halfBytes)
+/// <param name="number">Its place among the lanes. The first is preferred, and so gets the rounds of a full disk.
+/// </param>
+internal sealed class JournalLane(IFile file, int halfBytes, int number)
 {
-    private readonly JournalWriter _writer = new(file, halfBytes);
+    // Each write of a round queues behind the segments that catch up, so even a large round should need only one.
+    private const int BuffersPerHalf = 32;
+    private const int BufferBytesMax = 8 * 1024 * 1024;
+    private const int BufferBytesMin = 1024 * 1024;
+
+    // Only a real device gains by huge pages and large writes. No write is larger than a half.
+    private readonly JournalWriter _writer = new(file, Math.Min(
+        halfBytes + JournalWriter.SpareBytes,
+        file.Handle is null || number > 0
+            ? BufferBytesMin
+            : Math.Clamp(halfBytes / BuffersPerHalf, AlignedMemory.HugePageBytes, BufferBytesMax)));
+
     private RoundPlace _place;
+
+    public int Number => number;
 
     /// <summary>Has the lines that only the trailer of this lane's last round lists.</summary>
     public JournalLedger Ledger { get; } = new();
@@ -31,12 +46,12 @@ internal sealed class JournalLane(IFile file, int halfBytes)
             entriesBytes += entry.SizeInBytes;
         }
 
-        _writer.Begin(half.Start, half.End, position, ledger.DueBytesMax + entriesBytes);
+        _writer.Begin(half.Start, half.End, position);
         ledger.WriteDue(_writer);
         var linesCount = ledger.LinesCount + round.Entries.Count;
         _place = RoundPlace.Of(position, _writer.Position + entriesBytes, linesCount, half);
         ledger.HandOver(Ledger, round.Entries.Count + (_place.IsPadded ? 1 : 0));
-        (round.Lane, round.EndSequence, round.State, round.Failure) = (this, ledger.Sequence, RoundState.Planned, null);
+        (round.Lane, round.EndSequence, round.Failure) = (this, ledger.Sequence, null);
         return _place;
     }
 

@@ -110,8 +110,16 @@ internal sealed class JournalReader(IFile file)
                 || (isExpected
                     && JournalEntry.Correct(bytes) is { } corrected
                     && TryAdd(corrected, position, corrected, out sizeInBytes));
-            position += isExpected ? sizeInBytes : DistanceToMagic(bytes);
+            position += isExpected ? sizeInBytes + CountZeros(position + sizeInBytes) : DistanceToMagic(bytes);
         }
+    }
+
+    // Zeros fill the block of a trailer, and a round that was in flight with it begins behind them.
+    private int CountZeros(long position)
+    {
+        var rest = WindowAt(position);
+        var count = (int)(-position & (IFile.BlockBytes - 1));
+        return count <= rest.Length && !rest[..count].ContainsAnyExcept((byte)0) ? count : 0;
     }
 
     private static int DistanceToMagic(ReadOnlySpan<byte> bytes) =>

@@ -28,6 +28,8 @@ internal enum RoundState
 /// </summary>
 internal sealed class JournalRound
 {
+    private volatile RoundState _state = RoundState.Durable;
+
     public List<Entry> Entries { get; } = [];
 
     /// <summary>The lane that writes it, until it is durable or has failed.</summary>
@@ -36,7 +38,11 @@ internal sealed class JournalRound
     /// <summary>The sequence that follows its last entry.</summary>
     public long EndSequence { get; set; }
 
-    public RoundState State { get; set; }
+    public RoundState State
+    {
+        get => _state;
+        set => _state = value;
+    }
 
     public ExceptionDispatchInfo? Failure { get; set; }
 

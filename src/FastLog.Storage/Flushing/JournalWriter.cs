@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Numerics;
 using FastLog.Storage.Flushing;
 
 namespace FastLog.Storage;
@@ -9,16 +8,12 @@ namespace FastLog.Storage;
 /// that was begun, as the first of a half is, is written with what it held. Nothing outside the half is touched.
 /// </summary>
 /// <param name="file">The journal's file.</param>
-/// <param name="halfBytes">The size of a half.</param>
-internal sealed class JournalWriter(IFile file, int halfBytes)
+/// <param name="bufferBytes">A round that is larger takes several writes.</param>
+internal sealed class JournalWriter(IFile file, int bufferBytes)
 {
     private const int BlockBytes = IFile.BlockBytes;
 
-    // Each write of a round queues behind the segments that catch up, so even a large round should need only one.
-    private const int BuffersPerHalf = 32;
-    private const int BufferBytesMax = 8 * 1024 * 1024;
-
-    private Memory<byte> _buffer;
+    private readonly Memory<byte> _buffer = AlignedMemory.Allocate(bufferBytes);
     private long _bufferPosition;
     private int _filled;
     private long _halfEnd;
@@ -27,20 +22,12 @@ internal sealed class JournalWriter(IFile file, int halfBytes)
     public long Position => _bufferPosition + _filled;
 
     // For the rest of the last block, the trailer and the zeros behind it.
-    private static int SpareBytes =>
+    public static int SpareBytes =>
         BlockBytes + JournalReceipt.SizeOf(JournalReceipt.LinesMax) + RoundPlace.ZerosAheadBytes;
 
     /// <summary>Goes to a position in a half, behind which nothing counts.</summary>
-    /// <param name="halfStart">Where the half starts.</param>
-    /// <param name="halfEnd">Where it ends.</param>
-    /// <param name="position">Where the entries begin.</param>
-    /// <param name="sizeInBytes">How many bytes of entries will follow. The buffer grows with the rounds.</param>
-    public void Begin(long halfStart, long halfEnd, long position, long sizeInBytes)
+    public void Begin(long halfStart, long halfEnd, long position)
     {
-        var bytesMax = Math.Clamp(halfBytes / BuffersPerHalf, AlignedMemory.HugePageBytes, BufferBytesMax);
-        var neededBytes = (uint)Math.Min(sizeInBytes + SpareBytes + (4 * BlockBytes), bytesMax);
-        var wantedBytes = Math.Min((int)BitOperations.RoundUpToPowerOf2(neededBytes), bytesMax);
-        _buffer = _buffer.Length >= wantedBytes ? _buffer : AlignedMemory.Allocate(wantedBytes);
         (_halfEnd, _bufferPosition) = (halfEnd, Math.Max(halfStart, position - (position % BlockBytes)));
         _filled = (int)(position - _bufferPosition);
         if (_filled > 0 && file.Read(_bufferPosition, _buffer.Span[.._filled]) < _filled)

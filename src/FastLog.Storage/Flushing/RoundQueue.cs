@@ -11,12 +11,9 @@ namespace FastLog.Storage.Flushing;
 internal sealed class RoundQueue(PlannerScale scale)
 {
     /// <summary>
-    /// A round takes at least this share of the small commits that wait. Where a sync is dear, small rounds would lower
-    /// the rate, and the lower limit would make them smaller still.
+    /// A round takes at least this share of the large commits that wait. They gain little by waiting, and on a disk
+    /// with a write cache each round costs a flush of that cache.
     /// </summary>
-    private const double SmallShareMin = 0.1;
-
-    /// <summary>The same for large commits. They gain little by waiting, and each round costs CPU time.</summary>
     private const double LargeShareMin = 0.5;
 
     private readonly List<Commit> _waiting = [];
@@ -46,9 +43,7 @@ internal sealed class RoundQueue(PlannerScale scale)
     public void Take(in DiskPlan plan, List<Commit> round)
     {
         var (smallSeconds, largeSeconds) = Weigh(plan);
-        var seconds = plan.HasWholeRounds
-            ? double.MaxValue
-            : Math.Max(plan.RoundSeconds, (SmallShareMin * smallSeconds) + (LargeShareMin * largeSeconds));
+        var seconds = Math.Max(plan.RoundSeconds, LargeShareMin * largeSeconds);
         if (smallSeconds + largeSeconds > seconds)
         {
             _waiting.Sort(static (one, other) => one.Due.CompareTo(other.Due));

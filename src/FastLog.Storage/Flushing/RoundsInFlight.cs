@@ -7,15 +7,13 @@ namespace FastLog.Storage.Flushing;
 /// they end in theirs: a round is durable only with all before it, and one that fails takes all later ones along.
 /// <para>Whoever waits for a round that nobody has begun to write writes it. So one thread alone can have several
 /// rounds in flight, as in tests.</para>
-/// <para>Lock order: the journal's lock, then this one, then a round's.</para>
+/// <para>Nothing waits for the disk under its lock, so a durable round is acknowledged while others are awaited.</para>
 /// </summary>
 internal sealed class RoundsInFlight
 {
     private readonly Lock _lock = new();
-    private readonly Queue<JournalRound> _rounds = [];
-
-    // The last to be returned is used first, so a quiet journal needs only one buffer.
-    private readonly Stack<JournalLane> _freeLanes = [];
+    private readonly Queue<JournalRound> _rounds = new(CommitJournal.LanesCount);
+    private readonly PriorityQueue<JournalLane, int> _freeLanes = new(CommitJournal.LanesCount);
     private volatile ExceptionDispatchInfo? _failure;
     private volatile int _count;
     private volatile bool _hasGap;
@@ -51,16 +49,16 @@ internal sealed class RoundsInFlight
     {
         lock (_lock)
         {
-            _freeLanes.Push(lane);
+            _freeLanes.Enqueue(lane, lane.Number);
         }
     }
 
     /// <summary>Waits for all rounds, so that the lanes' files can be closed.</summary>
     public void RemoveLanes()
     {
+        EndAll();
         lock (_lock)
         {
-            EndAll();
             _freeLanes.Clear();
         }
     }
@@ -69,15 +67,14 @@ internal sealed class RoundsInFlight
     public RoundPlace Add(
         JournalRound round, JournalLedger ledger, JournalHalf half, long position, out JournalLane lane)
     {
+        while (FindOldestUnfinished() is { } oldest && !HasFreeLane)
+        {
+            Run(oldest);
+        }
+
         lock (_lock)
         {
-            if (_freeLanes.Count == 0)
-            {
-                EndOldest();
-            }
-
-            _rounds.EnsureCapacity(_rounds.Count + 1);
-            lane = _freeLanes.Pop();
+            lane = _freeLanes.Dequeue();
         }
 
         try
@@ -87,6 +84,7 @@ internal sealed class RoundsInFlight
             {
                 _rounds.Enqueue(round);
                 _count++;
+                round.State = RoundState.Planned;
             }
 
             return place;
@@ -95,7 +93,7 @@ internal sealed class RoundsInFlight
         {
             lock (_lock)
             {
-                _freeLanes.Push(lane);
+                _freeLanes.Enqueue(lane, lane.Number);
                 _hasGap = true;
             }
 
@@ -112,6 +110,10 @@ internal sealed class RoundsInFlight
             {
                 round.Lane!.Run(round);
             }
+            else if (round.State == RoundState.Planned)
+            {
+                round.State = RoundState.Failed;
+            }
         }
     }
 
@@ -119,24 +121,18 @@ internal sealed class RoundsInFlight
     public void End(JournalRound round)
     {
         Run(round);
-        lock (_lock)
+        while (FindOldestUnfinished(unlessEnded: round) is { } earlier)
         {
-            while (round.Lane is not null)
-            {
-                EndOldest();
-            }
+            Run(earlier);
         }
     }
 
     /// <summary>The same for all rounds.</summary>
     public void EndAll()
     {
-        lock (_lock)
+        while (FindOldestUnfinished() is { } round)
         {
-            while (_rounds.Count > 0)
-            {
-                EndOldest();
-            }
+            Run(round);
         }
     }
 
@@ -150,20 +146,25 @@ internal sealed class RoundsInFlight
     /// </summary>
     public void ThrowIfFailed() => _failure?.Throw();
 
-    private void EndOldest()
+    // It first ends the rounds whose turn has come.
+    private JournalRound? FindOldestUnfinished(JournalRound? unlessEnded = null)
     {
-        var round = _rounds.Peek();
-        Run(round);
-        _failure ??= round.Failure;
-        _hasGap |= round.State == RoundState.Refused;
-        round.State = _failure is not null ? RoundState.Failed : _hasGap ? RoundState.Refused : RoundState.Durable;
-        if (round.State == RoundState.Durable)
+        lock (_lock)
         {
-            NoteDurable(round.EndSequence);
-        }
+            while (_rounds.TryPeek(out var round) && round.State != RoundState.Planned)
+            {
+                _failure ??= round.Failure;
+                _hasGap |= round.State == RoundState.Refused;
+                round.State = _failure is not null ? RoundState.Failed
+                    : _hasGap ? RoundState.Refused
+                    : RoundState.Durable;
+                NoteDurable(round.State == RoundState.Durable ? round.EndSequence : _durableSequence);
+                _freeLanes.Enqueue(round.Lane!, round.Lane!.Number);
+                _rounds.Dequeue().Lane = null;
+                _count--;
+            }
 
-        _freeLanes.Push(_rounds.Dequeue().Lane!);
-        round.Lane = null;
-        _count--;
+            return unlessEnded is not { Lane: null } && _rounds.TryPeek(out var oldest) ? oldest : null;
+        }
     }
 }

@@ -11,12 +11,18 @@ internal struct GatherRule()
     private const int BusyBytesPerMs = 4;
     private const int IdleMsMin = 5_000;
 
+    // Each rest costs a sync, so a quiet log that gathers only for its history must not rest between its appends.
+    private const int QuietIdleMsMin = 60_000;
+
     private long _appendedMs = long.MinValue / 2;
     private long _dueMs = long.MinValue;
     private int _closeAppendsCount;
     private Sighting _read = new();
     private Sighting _miss = new();
     private Sighting _upload = new();
+
+    /// <summary>Whether the last append was gathered only because the log has history.</summary>
+    public bool IsQuiet { get; set; }
 
     /// <summary>For any thread.</summary>
     public void NoteRead() => _read.Note();
@@ -55,7 +61,7 @@ internal struct GatherRule()
         return true;
     }
 
-    public readonly bool IsIdle(long nowMs) => Math.Abs(nowMs - _appendedMs) >= IdleMsMin;
+    public readonly bool IsIdle(long nowMs) => Math.Abs(nowMs - _appendedMs) >= (IsQuiet ? QuietIdleMsMin : IdleMsMin);
 
     /// <summary>Who has lately read the log. For appends.</summary>
     public (Readers Readers, bool IsRead) ReadersAt(long nowMs, int unreadMsMin)

@@ -13,6 +13,9 @@ public sealed class LogCommits(SegmentSet set) : IScheduledLog
     private long _journaledBytes;
     private bool _isSuspended;
 
+    // A step of the segments has taken the names that a roll has left, and has yet to sync them.
+    private bool _isSyncingNames;
+
     // How far the rounds of the journal that are in flight have taken the log. The next round goes on from there.
     private (LogSegment? Segment, long CutsCount, int Position) _journaling;
     private volatile int _cachedTailBytes = int.MaxValue;
@@ -115,7 +118,8 @@ public sealed class LogCommits(SegmentSet set) : IScheduledLog
             // An append queues its log even when the running round has taken its bytes.
             if (set.LogEndOffset == set.Offsets.CommittedEndOffset && !set.HasUnsyncedNames)
                 return false;
-            flush = TakeStock(set.HasUnsyncedNames);
+            flush = TakeStock(set.HasUnsyncedNames || (isForJournal && _isSyncingNames));
+            _isSyncingNames = isForJournal ? _isSyncingNames : set.HasUnsyncedNames;
             set.HasUnsyncedNames &= isForJournal;
             var takenBytes = TakenBytesOf(flush.Segments[^1]);
             if (!isForJournal || takenBytes == flush.FromPosition)
@@ -170,6 +174,7 @@ public sealed class LogCommits(SegmentSet set) : IScheduledLog
         ILogEvents? listener = null;
         using (set.InMemory())
         {
+            _isSyncingNames &= !isInFile;
             if (!isInFile && _journaling == (flush.Segments[^1], flush.CutsCount, flush.ToPosition))
                 _journaling = default;
             if (!flush.IsCommitted)

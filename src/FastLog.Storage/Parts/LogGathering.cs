@@ -77,7 +77,7 @@ public sealed class LogGathering(SegmentSet set, LogCommits commits)
             // A write to the file would end the history, which a consumer that has paused may still need.
             && (isBusy || active.Appender.HasHistory))
         {
-            _isGathering = true;
+            (_isGathering, _gatherRule.IsQuiet) = (true, !isBusy);
             var (readers, isRead) = _gatherRule.ReadersAt(nowMs, cache.Options.UnreadMsMin);
             readers = !isBusy ? Readers.Nobody
                 : config.IsCompacted ? Readers.BackgroundTask

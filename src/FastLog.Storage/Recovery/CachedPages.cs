@@ -12,7 +12,7 @@ namespace FastLog.Storage;
 /// </summary>
 internal static class CachedPages
 {
-    // The kernel drops whole folios only, and none is larger.
+    // The kernel drops whole folios only. With pages of 4 KiB, none is larger.
     private const int StepBytes = 2 * 1024 * 1024;
 
     // Recovery rebuilds the entries that an index lacks, so only its newest ones are worth a second read.
@@ -69,7 +69,10 @@ internal static class CachedPages
                 var cached = buffer.AsSpan(0, salvaged.Read(position, buffer.AsSpan(0, (int)(end - position))));
                 file.Uncache(dropped, end - dropped);
                 dropped = end;
-                if (!IsStored(file, position, cached, buffer.AsSpan(StepBytes, cached.Length)))
+
+                // A larger folio stays, and the second read would compare the cache with itself.
+                if (file.MayBeCached(position, cached.Length)
+                    || !IsStored(file, position, cached, buffer.AsSpan(StepBytes, cached.Length)))
                 {
                     WriteReadable(file, position, cached, salvaged.UnreadableBlocks);
                     file.FlushData();

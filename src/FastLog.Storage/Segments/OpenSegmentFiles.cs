@@ -83,7 +83,8 @@ public sealed class OpenSegmentFiles(int filesMax, Action onCrowded, Action<Disk
         {
             for (int i = _segments.Count - 1; i >= 0; i--)
             {
-                if (_segments[i].TryCloseIdle(evenIfJustUsed: false))
+                // Closing would end the history, which a consumer that has paused may still need.
+                if (!_segments[i].HasHistory && _segments[i].TryCloseIdle(evenIfJustUsed: false))
                     Forget(_segments[i]);
             }
         }

@@ -158,6 +158,9 @@ public sealed class SegmentFile : IDisposable
             CloseFiles();
     }
 
+    /// <inheritdoc cref="GatheringFile.HasHistory"/>
+    internal bool HasHistory => _records.HasHistory;
+
     /// <summary>
     /// Closes the files if nobody uses them and the log file has nothing unsynced: an error of the disk that comes to light
     /// while a file is closed might be told to nobody.

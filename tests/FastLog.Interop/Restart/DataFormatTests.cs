@@ -19,8 +19,8 @@ public sealed class DataFormatTests
     }
 
     [Theory]
-    [InlineData("first", "version=2\nmore=to come\n", "first: has data format 2, and this release")]
-    [InlineData("second", "version=2\n", "second: has data format 2, and this release")]
+    [InlineData("first", "version=4\nmore=to come\n", "first: has data format 4, and this release")]
+    [InlineData("second", "version=4\n", "second: has data format 4, and this release")]
     [InlineData("first", "", "fastlog-format: the file is empty or damaged")]
     public async Task An_unknown_format_stops_the_start_with_one_line_and_changes_nothing(
         string directory, string text, string message)

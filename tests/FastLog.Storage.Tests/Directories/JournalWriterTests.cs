@@ -26,7 +26,7 @@ public sealed class JournalWriterTests : IDisposable
         var expected = Enumerable.Repeat(Untouched, halfEnd + 10_000).ToArray();
         File.WriteAllBytes(_path, expected);
         using var file = new PosixFileSystem().Open(_path, FileOpenMode.ReadWrite);
-        var writer = new JournalWriter(file, halfBytes);
+        var writer = new JournalWriter(file, Math.Min(halfBytes + JournalWriter.SpareBytes, 1 << 20));
 
         for (var lap = 0; lap < 2; lap++)
         {
@@ -35,7 +35,7 @@ public sealed class JournalWriterTests : IDisposable
             file.Write(halfStart, expected.AsSpan(halfStart, 63));
             for (var position = halfStart + 63; position < halfEnd;)
             {
-                writer.Begin(halfStart, halfEnd, position, (long)roundEntriesMax * entryBytesMax);
+                writer.Begin(halfStart, halfEnd, position);
                 for (var entries = random.Next(roundEntriesMax + 1); entries > 0; entries--)
                 {
                     var (at, size) = ((int)writer.Position, random.Next(entryBytesMax));

@@ -2,10 +2,13 @@ using System.IO.Compression;
 
 namespace FastLog.Storage.Tests.Flushing;
 
-/// <summary>The journal that release 0176be7 left when it was killed: 30 records each for t-0 and t-1.</summary>
+/// <summary>The journals that releases 0176be7 and 0.8.0 left when they were killed: 30 records each for t-0 and t-1.
+/// </summary>
 public sealed class EarlierJournalTests
 {
     private const string JournalPath = "/data/commit-journal";
+    private const string WithoutReceipts = "journal-without-receipts.gz";
+    private const string WithoutOverlap = "journal-of-0.8.0.gz";
 
     private readonly SimulatedFileSystem _disk = new(seed: 1);
 
@@ -16,29 +19,36 @@ public sealed class EarlierJournalTests
             _disk.CreateDirectory(folder);
             _disk.WriteAll(SegmentNames.PathOf(folder, 0, SegmentNames.Log), []);
         }
-
-        using var packed = GetType().Assembly.GetManifestResourceStream("journal-without-receipts.gz")!;
-        using var unpacked = new GZipStream(packed, CompressionMode.Decompress);
-        using var bytes = new MemoryStream();
-        unpacked.CopyTo(bytes);
-        _disk.WriteAll(JournalPath, bytes.ToArray());
     }
 
-    [Fact]
-    public void It_is_replayed() => Assert.Equal([30, 30], Open().Select(log => LogStand.ReadAll(log).Count));
-
-    [Fact]
-    public void A_flipped_bit_and_the_loss_of_its_newest_header_cost_nothing()
+    [Theory]
+    [InlineData(WithoutReceipts)]
+    [InlineData(WithoutOverlap)]
+    public void It_is_replayed(string name)
     {
+        Unpack(name);
+
+        Assert.Equal([30, 30], Open().Select(log => LogStand.ReadAll(log).Count));
+    }
+
+    [Theory]
+    [InlineData(WithoutReceipts)]
+    [InlineData(WithoutOverlap)]
+    public void A_flipped_bit_and_the_loss_of_its_newest_header_cost_nothing(string name)
+    {
+        Unpack(name);
         _disk.FlipBit(JournalPath, PositionOf("amount=0.0005"u8), 5);
         _disk.Zero(JournalPath, 0, 512);
 
         Assert.Equal([30, 30], Open().Select(log => LogStand.ReadAll(log).Count));
     }
 
-    [Fact]
-    public void A_lost_entry_becomes_a_damaged_range()
+    [Theory]
+    [InlineData(WithoutReceipts)]
+    [InlineData(WithoutOverlap)]
+    public void A_lost_entry_becomes_a_damaged_range(string name)
     {
+        Unpack(name);
         _disk.Zero(JournalPath, PositionOf("amount=0.0005"u8), 10);
 
         var logs = Open();
@@ -50,9 +60,19 @@ public sealed class EarlierJournalTests
     [Fact]
     public void A_torn_last_round_is_no_damage()
     {
+        Unpack(WithoutReceipts);
         _disk.Zero(JournalPath, PositionOf("amount=0.0029"u8), 10);
 
         Assert.Equal([29, 30], Open().Select(log => LogStand.ReadAll(log).Count));
+    }
+
+    private void Unpack(string name)
+    {
+        using var packed = GetType().Assembly.GetManifestResourceStream(name)!;
+        using var unpacked = new GZipStream(packed, CompressionMode.Decompress);
+        using var bytes = new MemoryStream();
+        unpacked.CopyTo(bytes);
+        _disk.WriteAll(JournalPath, bytes.ToArray());
     }
 
     private int PositionOf(ReadOnlySpan<byte> value) => _disk.ReadAll(JournalPath).AsSpan().IndexOf(value);

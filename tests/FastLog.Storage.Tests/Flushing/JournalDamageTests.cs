@@ -259,6 +259,17 @@ public sealed class JournalDamageTests
         Assert.Equal([Count, null, 0], Ends());
     }
 
+    [Fact]
+    public async Task A_kept_journal_keeps_earlier_releases_out_after_a_clean_stop_too()
+    {
+        RestartAndKeepEntriesOf(1);
+
+        await _directory.DisposeAsync();
+
+        var format = new SideFile(Disk, Path.Combine(_stand.RootPath, "fastlog-format"));
+        Assert.StartsWith("version=3\n", format.ReadText(), StringComparison.Ordinal);
+    }
+
     // Release 0.7.0 opened a log as soon as its files allowed, so a kept journal could outlive a truncation.
     [Fact]
     public void A_kept_journal_brings_back_no_records_that_were_truncated_since()

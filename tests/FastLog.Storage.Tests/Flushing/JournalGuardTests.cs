@@ -22,6 +22,22 @@ public sealed class JournalGuardTests
         Assert.False(IsGuarded);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Earlier_releases_are_kept_out_from_the_first_entry_to_a_clean_stop(bool keepsJournal)
+    {
+        var format = new SideFile(Disk, Path.Combine(_stand.RootPath, "fastlog-format"));
+        Commit();
+        Disk.Crash(survival: 0);
+        Assert.StartsWith("version=3\n", format.ReadText(), StringComparison.Ordinal);
+
+        await new LogStand(Disk, options: LogStand.OptionsOf(keepsJournal)).Directory.DisposeAsync();
+        Disk.Crash(survival: 0);
+
+        Assert.StartsWith("version=1\n", format.ReadText(), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_start_that_opens_no_log_completes_the_segments_and_removes_the_guard()
     {

@@ -51,7 +51,8 @@ internal sealed class LogFuzz
         _stepsPerCrash = _random.Next(3) == 0 ? 400 : 25;
         // Sometimes no journal; sometimes one so small that not every round fits.
         int journalBytes = _random.Next(5) == 0 ? 0 : 1000 + _random.Next(1 << (10 + _random.Next(5)));
-        journalBytes += overlaps is null ? 0 : 8_000;
+        // Rounds overlap only until the journal changes its half.
+        journalBytes += overlaps is null ? 0 : seed % 4 == 0 ? 8_000 : 80_000;
         var (kernel, takenPercent) = (new Random(seed), seed % 7 < 4 ? 0 : seed % 7 < 6 ? 5 : 100);
         LogDirectoryOptions options = LogStand.Options with
         {

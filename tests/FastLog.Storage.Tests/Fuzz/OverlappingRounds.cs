@@ -24,6 +24,7 @@ internal sealed class OverlappingRounds(Random random, LogStand stand, FuzzedLog
     private readonly List<JournalStep> _inFlight = [];
     private readonly HashSet<JournalStep> _running = [];
     private readonly Lock _order = new();
+    private bool _hasFailedSync;
 
     /// <summary>How often a round was written while an earlier one was not.</summary>
     public int ReorderedCount { get; private set; }
@@ -36,10 +37,15 @@ internal sealed class OverlappingRounds(Random random, LogStand stand, FuzzedLog
     {
         _inFlight.Clear();
         _running.Clear();
+        _hasFailedSync = false;
         var failingCount = random.Next(8) == 0 ? random.Next(4) : -1;
         Disk.StepsToCrash = failingCount < 0 && random.Next(4) == 0 ? random.Next(25) : -1;
         Disk.Fault = (call, path) =>
-            call == "fdatasync" && path == stand.JournalPath && failingCount-- == 0 ? DiskException.InputOutputError : 0;
+        {
+            var fails = call == "fdatasync" && path == stand.JournalPath && failingCount-- == 0;
+            _hasFailedSync |= fails;
+            return fails ? DiskException.InputOutputError : 0;
+        };
         try
         {
             var mayCut = failingCount < 0;
@@ -57,6 +63,8 @@ internal sealed class OverlappingRounds(Random random, LogStand stand, FuzzedLog
         }
         catch (DiskException)
         {
+            Assert.True(_hasFailedSync);
+
             // What the other rounds still acknowledge must survive too.
             _inFlight.ToList().ForEach(step => Record.Exception(() => End(step)));
             return false;
@@ -96,6 +104,13 @@ internal sealed class OverlappingRounds(Random random, LogStand stand, FuzzedLog
             default:
                 stand.Directory.WriteBehind();
                 ThrowIfDown();
+
+                // The journal's summary can meet a failure before the owner of its round does.
+                if (stand.Directory.IsOffline)
+                {
+                    throw new DiskException("fdatasync", stand.JournalPath, DiskException.InputOutputError);
+                }
+
                 break;
         }
     }

@@ -7,13 +7,16 @@ public sealed class FailedSyncTests
     [InlineData(1, false)]
     [InlineData(1, true)]
     [InlineData(20, false)]
-    public void Records_that_are_acknowledged_after_the_restart_survive_a_reboot(int logsCount, bool hasJournal)
+    [InlineData(1, false, true)]
+    public void Records_that_are_acknowledged_after_the_restart_survive_a_reboot(
+        int logsCount, bool hasJournal, bool hasHugeFolios = false)
     {
         var stand = new LogStand(logs: logsCount, options: LogStand.OptionsOf(hasJournal));
+        stand.Simulation!.HasHugeFolios = hasHugeFolios;
         stand.Append(text: "before");
         stand.Flush();
         var before = stand.ReadAll().Single();
-        stand.Simulation!.Fault = (call, _) => call == "fdatasync" ? DiskException.InputOutputError : 0;
+        stand.Simulation.Fault = (call, _) => call == "fdatasync" ? DiskException.InputOutputError : 0;
         stand.Append(text: "refused");
         stand.Flush();
         Assert.True(stand.Directory.IsOffline);

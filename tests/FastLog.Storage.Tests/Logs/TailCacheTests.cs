@@ -158,6 +158,16 @@ public sealed class TailCacheTests
         stand.MustAppend(TestBatches.Make());
         stand.Flush();
 
+        // A rest between its rare appends would cost a sync for each.
+        stand.Clock.Advance(10_000);
+        stand.Directory.WriteBehind();
+        Assert.True(stand.Log.Gathering.IsGathering);
+
+        stand.Clock.Advance(60_000);
+        stand.Directory.WriteBehind();
+        stand.Directory.CloseIdleFiles();
+        stand.Directory.CloseIdleFiles();
+        Assert.False(stand.Log.Gathering.IsGathering);
         Assert.False(stand.Log.MayReadFromDisk(2, 1));
         Assert.Equal(4, stand.ReadAll().Count);
     }

@@ -55,34 +55,6 @@ public sealed class CommitScheduleTests : IScheduledJournal
         Assert.InRange(Begin().Commits.Count, 50, 51);
     }
 
-    // 1,900 requests are a little fewer than the guess for this disk, which does not make its syncs dear.
-    [Theory]
-    [InlineData(1_000, 11, true, 100)]
-    [InlineData(1_000, 6, true, 50)]
-    [InlineData(1_000, 6, false, 50)]
-    [InlineData(1_900, 11, true, 50)]
-    public void A_round_takes_all_that_waits_where_syncs_are_dear_and_no_tiny_commit_is_expected(
-        int requests, int secondsSinceTiny, bool wasJournaled, int count)
-    {
-        _device.Assume(new(125e6, requests));
-        var tiny = new RoundSplit(_device.Plan, PlannerScale.Real);
-        if (wasJournaled)
-        {
-            tiny.AddJournaled(200);
-        }
-        else
-        {
-            tiny.AddToSegment(200, isCached: false);
-        }
-
-        _device.NoteRound(tiny);
-        _time.TryStep(end: 1 + secondsSinceTiny);
-        _device.Advance();
-        AddMany(500_000);
-
-        Assert.InRange(Begin().Commits.Count, count, count + 1);
-    }
-
     [Theory]
     [InlineData(16_000, 80_000)]
     [InlineData(500_000, 80_000)]

@@ -103,9 +103,9 @@ public sealed class MeasuredLimitTests
         Assert.InRange(directory.Run(seconds: 30).Megabytes, 85, 125);
     }
 
-    // The journal gives 320 MB/s here. Each round takes all that waits, so writing once makes no queue.
+    // The journal gives 320 MB/s here.
     [Fact]
-    public void Writing_once_that_costs_records_ends_although_no_commit_queues()
+    public void Writing_once_that_costs_records_ends()
     {
         var directory = On(new(650, 60_000, latencyMs: 0.2) { SegmentSlowdown = 1.6 });
         directory.Device.Assume(new(640e6, 0));

@@ -75,22 +75,26 @@ internal sealed class ModelDirectory
 
     /// <summary>Adds four ordinary applications, each on logs of its own.</summary>
     /// <param name="scale">The share of their usual rates that they want.</param>
-    public Bystanders AddBystanders(double scale = 1)
-    {
-        // A transaction adds its partition, writes, prepares, and writes a marker.
-        return new(Add(300, batchBytes: 16_000, inFlightMax: 5), Add(200), Add(50, commitsInSeries: 4), Add(100));
+    public Bystanders AddBystanders(double scale = 1) => new(
+        AddBystander(300 * scale, batchBytes: 16_000, inFlightMax: 5),
+        AddBystander(200 * scale),
 
-        ModelClient Add(int perSecond, int batchBytes = 200, int inFlightMax = 1, int commitsInSeries = 1)
+        // A transaction adds its partition, writes, prepares, and writes a marker.
+        AddBystander(50 * scale, commitsInSeries: 4),
+        AddBystander(100 * scale));
+
+    /// <summary>Adds one application with a log of its own.</summary>
+    public ModelClient AddBystander(
+        double perSecond, int batchBytes = 200, int inFlightMax = 1, int commitsInSeries = 1)
+    {
+        _bystanders.Add(new(_time, _flusher, [new ModelLog(Device)], _random)
         {
-            _bystanders.Add(new(_time, _flusher, [new ModelLog(Device)], _random)
-            {
-                RequestsPerSecond = scale * perSecond,
-                BatchBytes = batchBytes,
-                InFlightMax = inFlightMax,
-                CommitsInSeries = commitsInSeries,
-            });
-            return _bystanders[^1];
-        }
+            RequestsPerSecond = perSecond,
+            BatchBytes = batchBytes,
+            InFlightMax = inFlightMax,
+            CommitsInSeries = commitsInSeries,
+        });
+        return _bystanders[^1];
     }
 
     public Outcome Run(double seconds)

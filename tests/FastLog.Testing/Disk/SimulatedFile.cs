@@ -84,9 +84,14 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
         files.OnUncache?.Invoke(position, length);
         lock (files.Gate)
         {
-            inode.Uncache(position, length == 0 ? long.MaxValue : position + length);
+            if (length == 0 || !files.HasHugeFolios)
+            {
+                inode.Uncache(position, length == 0 ? long.MaxValue : position + length);
+            }
         }
     }
+
+    public bool MayBeCached(long position, long length) => files.HasHugeFolios;
 
     // A hint is no step of the machine. One that fails is not repeated by the next sync, as in the kernel.
     public void StartFlush()

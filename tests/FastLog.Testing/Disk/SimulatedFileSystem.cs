@@ -71,6 +71,9 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem, ISyncAllDoubts
     /// <summary>Told the file's name and the bytes of each write that went through.</summary>
     public Action<string, byte[]>? OnWritten { get; set; }
 
+    /// <summary>Whether each file is one folio of the page cache, so that no part of it can be dropped.</summary>
+    public bool HasHugeFolios { get; set; }
+
     /// <summary>Whether the disk says that it synced and did not: no disk does, and no test must miss it.</summary>
     public bool SkipsSync { get; set; }
 

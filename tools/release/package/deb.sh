@@ -98,8 +98,8 @@ check_upgrade() {
   systemctl stop fastlog
   quietly apt-get install ./fastlog_*.deb
   expect "an upgrade does not start a stopped broker" inactive systemctl is-active fastlog
-  echo version=2 >$data/fastlog-format
-  expect "a newer format is refused" "fastlog: $data: has data format 2*" sudo -u fastlog fastlog server $config
+  echo version=4 >$data/fastlog-format
+  expect "a newer format is refused" "fastlog: $data: has data format 4*" sudo -u fastlog fastlog server $config
   echo version=1 >$data/fastlog-format
   systemctl start fastlog
 }
