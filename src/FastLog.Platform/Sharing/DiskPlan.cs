@@ -106,8 +106,10 @@ public readonly record struct DiskPlan
             && (isAnyUrgent || staysFull || (needs.WithJournal + needs.Background).ShareOf(needs.Limit) > FullShare);
         var writesOnce = isFull && !load.IsJournalApart;
         var movesCommits = writesOnce && needs.Gain > (isAnyUrgent ? GainMin / 10 : GainMin);
-        var isRateHigh = load.RecordBytes
-            >= settings.DirectBytesPerSecondMin * (load.LacksCores ? 0.25 : before.IsRateHigh ? 0.7 : 1);
+
+        // History keeps records where the page cache may not: some hosts drop unread pages after a few seconds.
+        var isRateHigh = load.RecordBytes >= settings.DirectBytesPerSecondMin
+            * (load.LacksCores || settings.HasHistory ? 0.25 : 1) * (before.IsRateHigh ? 0.7 : 1);
         var areRequestsScarce = movesCommits || (writesOnce && (load.IsSaturated || load.ProbeRequests is not null))
             || needs.LeastShare(beside: default) > FullShare;
 

@@ -6,7 +6,8 @@ namespace FastLog.Storage;
 /// fastlog-format: the version of what FastLog keeps in a log directory beyond Kafka's files. It is a file of its own
 /// because Kafka ignores plain files there, but rewrites meta.properties without the keys it does not know.
 /// <para>A release that would misread the commit journal must refuse the directory. So the file has version 2 while it
-/// names a journal that lies elsewhere, and version 3 while the journal may hold rounds that were in flight together.</para>
+/// names a journal that lies elsewhere, and version 3 while the journal may hold rounds that were in flight together.
+/// </para>
 /// </summary>
 public static class FormatFile
 {

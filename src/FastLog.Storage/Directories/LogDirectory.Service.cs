@@ -64,7 +64,7 @@ public sealed partial class LogDirectory
     {
         if (_resources.TailCache?.History is { } history)
         {
-            history.HoldUpTo(history.UsedBytes > 0 ? readSpareBytes() : 0);
+            history.HoldUpTo(history.WasUsed ? readSpareBytes() : 0);
         }
     }
 

@@ -9,8 +9,8 @@ namespace FastLog.Storage;
 /// is the place used again. After a crash <see cref="JournalReplay"/> puts the bytes where they belong before any log is opened.
 /// <para>Two halves: while one is written, the logs of the other catch up. When both are in use the caller syncs file
 /// by file. An entry is about the newest segment of its log only; older ones were synced before the next had a name.</para>
-/// <para>A round gets its place and its sequences under the lock. It is copied, written and synced outside, beside other
-/// rounds (<see cref="RoundsInFlight"/>). Every other sync of the file first waits for them (<see cref="SyncedFile"/>).</para>
+/// <para>A round gets its place and its sequences under the lock. It is copied, written and synced outside, beside
+/// other rounds (<see cref="RoundsInFlight"/>). Every other sync of the file first waits for them.</para>
 /// <para>Lock order: a log's lock, then this one. A log that is cut asks for <see cref="Forget"/> under its own lock,
 /// after it has counted the cut: an entry written before that is forgotten, and none is written after it.</para>
 /// </summary>
@@ -139,7 +139,11 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
             var next = 0;
             var entries = CollectionsMarshal.AsSpan(round.Entries);
             foreach (ref var flush in flushes)
-                flush.IsCommitted = next < entries.Length && entries[next].Log == flush.Log && entries[next++].IsWritten;
+            {
+                var hasEntry = next < entries.Length && entries[next].Log == flush.Log;
+                flush.IsCommitted = hasEntry && entries[next++].IsWritten;
+            }
+
             return true;
         }
         catch (DiskException failure) when (IsOfOwnDevice(failure))
@@ -153,7 +157,7 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
         }
     }
 
-    /// <summary>Writes and syncs a round ahead of those before it, as its own thread may. It promises nothing.</summary>
+    /// <summary>Writes and syncs a round ahead of those before it, as its own thread may.</summary>
     internal void Run(JournalRound round) => _rounds.Run(round);
 
     /// <summary>What was written of the logs is void: they are cut or deleted. First their files are synced, for what stays.</summary>
@@ -259,8 +263,8 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
     private long NextPosition => _newest?.NextStart ?? Position;
 
     // The older of the halves still on disk tells which entries could be replayed.
-    private bool IsLive(LogCommits log) =>
-        _file is not null && log.JournaledSequence >= Math.Max(1, Math.Min(Half.FirstSequence, OtherHalf.FirstSequence));
+    private bool IsLive(LogCommits log) => _file is not null
+        && log.JournaledSequence >= Math.Max(1, Math.Min(Half.FirstSequence, OtherHalf.FirstSequence));
 
     private void SyncAllLogs()
     {
@@ -374,35 +378,6 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
         return true;
     }
 
-    // A crash may tear the first write and leave entries of the time before, and not the ones behind them that say which
-    // of them are void. So they all go at once, before anything else is written there, be it a zero.
-    private void SwitchHalves()
-    {
-        var (full, fullBytes, length) = (Half, _usedBytes, _halves[1].End);
-        // From here on the length is fixed, so that a start can tell a truncated file.
-        if (_file!.Length < length)
-        {
-            SyncedFile().Truncate(length);
-        }
-
-        StartHalf(1 - _half);
-        (_otherBytes, _ledger.FileLength) = (fullBytes, length);
-        _otherIsFree = false;
-        OnHalfFull?.Invoke(full.FirstSequence, [.. full.Logs]);
-    }
-
-    private void StartHalf(int number)
-    {
-        var (half, file) = (_halves[number], SyncedFile());
-        var start = _ledger.Start();
-        file.Write(half.Start, start);
-        half.FirstSequence = _ledger.Add(default, half.Start + start.Length);
-        Sync();
-        _rounds.NoteDurable(_ledger.Sequence);
-        (_half, _usedBytes) = (number, start.Length);
-        half.Logs.Clear();
-    }
-
     private void EndRounds()
     {
         _rounds.EndAll();
@@ -440,51 +415,8 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
         }
         catch (Exception failure) when (failure is DiskException or OutOfMemoryException)
         {
-            // The process has no descriptor or no memory to spare. The round then waits for a lane, which is only slower.
+            // The process has no descriptor or no memory to spare. The round then waits for a lane.
         }
-    }
-
-    private void Create()
-    {
-        _file = files.Open(FilePath, FileOpenMode.CreateOrTruncate);
-        try
-        {
-            // A disk without room for the first part of both halves gets no journal.
-            _file.Allocate(JournalHeader.BlockBytes + 2L * Math.Min(halfBytes, JournalHeader.ReservedHalfBytes));
-            // Cutting gives back what lies behind the first part.
-            _file.Truncate(_header.FirstLength + 1);
-            _file.Truncate(_header.FirstLength);
-            _rounds.AddLane(new(_file, halfBytes, number: 0));
-            StartGeneration();
-            Place.SyncName();
-        }
-        catch
-        {
-            Dispose();
-            files.DeleteFile(FilePath);
-            throw;
-        }
-    }
-
-    private void VoidEntries()
-    {
-        var (file, next) = (SyncedFile(), _header.Next());
-        _rounds.HasGap = true;
-        next.Write(file);
-        Sync();
-        _header = next;
-    }
-
-    private void StartGeneration()
-    {
-        VoidEntries();
-        _ledger.Begin(_header.Generation);
-        _rounds.NoteDurable(_ledger.Sequence);
-        StartHalf(0);
-        _header.WriteCopy(SyncedFile());
-        OtherHalf.FirstSequence = Half.FirstSequence;
-        OtherHalf.Logs.Clear();
-        (_otherIsFree, _rounds.HasGap) = (true, false);
     }
 
     // The lock is held until the round is durable, so the logs' earlier entries are copied before they are cut.
@@ -493,12 +425,5 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
         var round = new JournalRound();
         round.Entries.AddRange(logs.Select(log => new JournalRound.Entry(log, log.Set.DirectoryPath, Flush: null)));
         return TryPlan(round) && TryEnd(round);
-    }
-
-    // Only the first blocks are written, so it needs no room: every log that counts on an entry is synced instead.
-    private void Restart()
-    {
-        SyncAllLogs();
-        StartGeneration();
     }
 }

@@ -4,8 +4,8 @@ namespace FastLog.Storage.Flushing;
 
 /// <summary>
 /// Says how many rounds of the journal may be at the disk together. A round that took no longer than on an idle disk
-/// shows that the disk had a request to spare, and allows one more. A round that has queued allows one fewer, so commits
-/// gather in the broker, where they share a write. A state machine, whose times are seconds on any one clock.
+/// shows that the disk had a request to spare, and allows one more. A round that has queued allows one fewer, so
+/// commits gather in the broker, where they share a write. A state machine, whose times are seconds on any one clock.
 /// </summary>
 internal sealed class JournalDepth
 {

@@ -86,7 +86,7 @@ internal sealed class JournalPlace(IFileSystem files, string directory)
     /// <summary>Stops naming a journal that is not needed any more, without a call to its failed device.</summary>
     public void Leave() => Name(null);
 
-    /// <summary>Has the directory's format follow its <see cref="JournalGuard"/>, which was just made or removed.</summary>
+    /// <summary>Has the directory's format follow its <see cref="JournalGuard"/>.</summary>
     public void WriteFormat() => Name(_named);
 
     public void SyncName() => files.SyncDirectory(Folder ?? directory);

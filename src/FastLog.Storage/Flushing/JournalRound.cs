@@ -55,9 +55,12 @@ internal sealed class JournalRound
     /// <param name="Flush">Its records; null for a <see cref="JournalEntryKind.Forget"/>.</param>
     internal record struct Entry(LogCommits Log, string Folder, PendingFlush? Flush)
     {
-        public readonly ReadOnlySpan<char> Name => Path.GetFileName(Folder.AsSpan());
+        private readonly int _nameLength = Path.GetFileName(Folder.AsSpan()).Length;
+        private readonly int _recordBytes = Flush?.SizeInBytes ?? 0;
 
-        public readonly int SizeInBytes => JournalEntry.SizeOf(Name.Length, Flush?.SizeInBytes ?? 0);
+        public readonly ReadOnlySpan<char> Name => Folder.AsSpan(^_nameLength);
+
+        public readonly int SizeInBytes => JournalEntry.SizeOf(_nameLength, _recordBytes);
 
         /// <summary>False if the log has lost its segment before the records were copied.</summary>
         public bool IsWritten { get; set; }

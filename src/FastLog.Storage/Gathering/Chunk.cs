@@ -26,6 +26,8 @@ public sealed class Chunk : ReadOnlySequenceSegment<byte>
 
     public bool IsOfHistory { get; init; }
 
+    public bool HasNotedPages => _filledPages != 0;
+
     // The following two belong to the ring.
     public ChunkState State { get; set; }
 

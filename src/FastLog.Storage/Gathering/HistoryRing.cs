@@ -43,6 +43,7 @@ public sealed class HistoryRing
     private int _repeatedPage;
     private int _lentCount;
     private int _openCount;
+    private bool _wasUsed;
 
     /// <param name="bufferBytes">The most that is open, and also what the kernel is not offered.</param>
     /// <param name="historyBytes">How much more there may be.</param>
@@ -59,6 +60,9 @@ public sealed class HistoryRing
 
     /// <summary>Bytes that logs have borrowed.</summary>
     public long UsedBytes => (long)Volatile.Read(ref _lentCount) * ChunkBytes;
+
+    /// <summary>Whether appends have ever used it.</summary>
+    public bool WasUsed => Volatile.Read(ref _wasUsed);
 
     /// <summary>The age of the oldest bytes.</summary>
     public long Seconds
@@ -108,7 +112,7 @@ public sealed class HistoryRing
                 SetState(chunks[^1], ChunkState.Open);
             }
 
-            _lentCount += count;
+            (_lentCount, _wasUsed) = (_lentCount + count, true);
             return true;
         }
     }
@@ -270,22 +274,30 @@ public sealed class HistoryRing
             _pages.Add(page);
         }
 
+        foreach (var chunk in page.Chunks.Where(chunk => chunk.State == ChunkState.Free))
+        {
+            chunk.ForgetPages();
+        }
+
         return page;
     }
 
-    // The kernel takes the oldest pages first. Readers then go to the disk without a try here.
+    // The kernel takes the oldest pages first. Readers then go to the disk without a try here, and no append has to
+    // wait for a page that a deleted log has left.
     private Page? TakeLost()
     {
         lock (_lock)
         {
-            if (FindOldest() is not { HasLostBytes: true } page)
+            if (_ring.FirstOrDefault(page => page.HasBytes) is not { HasLostBytes: true } page)
             {
                 return null;
             }
 
             _ring.Remove(page.Place);
             _lost.Push(page);
-            _growthTick = _tick + GrowthPauseTicks;
+
+            // A host that takes pages while it has memory to spare will take the next ones too.
+            _growthTick = _tick + (GrowthPauseTicks * (_heldPagesCount > 0 ? 10 : 1));
             return page;
         }
     }
@@ -379,10 +391,14 @@ public sealed class HistoryRing
         /// <summary>How often it stands among the newest pages. In a small ring, that can be several times.</summary>
         public int NewestCount { get; set; }
 
-        public bool HasLostBytes =>
-            Array.Exists(Chunks, chunk => chunk.State == ChunkState.Sealed && chunk.HasLost(0, ChunkBytes));
+        /// <summary>Whether it has bytes by which a loss would show, be they history or left by it.</summary>
+        public bool HasBytes => Array.Exists(Chunks, chunk => IsAtRest(chunk) && chunk.HasNotedPages);
+
+        public bool HasLostBytes => Array.Exists(Chunks, chunk => IsAtRest(chunk) && chunk.HasLost(0, ChunkBytes));
 
         /// <summary>Whether using it evicts nothing, and gives some chunks.</summary>
         public bool IsUnused => SealedCount == 0 && Array.Exists(Chunks, chunk => chunk.State == ChunkState.Free);
+
+        private static bool IsAtRest(Chunk chunk) => chunk.State is ChunkState.Sealed or ChunkState.Free;
     }
 }

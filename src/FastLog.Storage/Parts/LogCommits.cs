@@ -129,7 +129,7 @@ public sealed class LogCommits(SegmentSet set) : IScheduledLog
         }
     }
 
-    /// <summary>A round of the journal has taken a flush. <see cref="CompleteFlush"/> must follow, whatever its end.</summary>
+    /// <summary>A round of the journal has taken a flush. <see cref="CompleteFlush"/> must follow.</summary>
     public void NoteJournaling(in PendingFlush flush)
     {
         using (set.InMemory())

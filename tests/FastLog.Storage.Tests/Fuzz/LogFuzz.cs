@@ -32,7 +32,11 @@ internal sealed class LogFuzz
     /// <param name="takesSnapshots">Whether there are <see cref="SnapshotSteps"/>.</param>
     /// <param name="overlaps">Null for a history without <see cref="OverlappingRounds"/>.</param>
     public LogFuzz(
-        int seed, long flushMessages, bool isPlanned = false, bool takesSnapshots = false, RoundMistake? overlaps = null)
+        int seed,
+        long flushMessages,
+        bool isPlanned = false,
+        bool takesSnapshots = false,
+        RoundMistake? overlaps = null)
     {
         _random = new Random(seed);
         _isPlanned = isPlanned;

@@ -17,7 +17,8 @@ public enum RoundMistake
 
 /// <summary>
 /// Has several rounds of the journal in flight, and does what their threads could do, in any order: it writes a later
-/// round first, or inside the sync of another, fails a sync, and cuts the power meanwhile. Logs grow and are cut between.
+/// round first, or inside the sync of another, fails a sync, and cuts the power meanwhile.
+/// Logs grow and are cut in between.
 /// </summary>
 internal sealed class OverlappingRounds(Random random, LogStand stand, FuzzedLog[] logs, RoundMistake mistake)
 {

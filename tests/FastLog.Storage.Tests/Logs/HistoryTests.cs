@@ -157,6 +157,23 @@ public sealed class HistoryTests
         Assert.Equal((8 * ChunkBytes, 2 * ChunkBytes), (_cache.UsedBytes, _tail.Start));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void No_append_gets_a_page_that_the_kernel_has_taken_after_its_log_was_deleted(bool isTaken)
+    {
+        Write(20, isHistory: true);
+        var oldest = _tail.Slice(_tail.Start, End).First;
+        _tail.Clear();
+        MemoryMarshal.AsMemory(oldest).Span[..(isTaken ? PageBytes : 0)].Clear();
+        PassSeconds(1);
+
+        var next = new CachedTail(_cache);
+        Write(next, 1);
+
+        Assert.Equal(isTaken, !next.Slice(0, ChunkBytes).FirstSpan.Overlaps(oldest.Span));
+    }
+
     [Fact]
     public void Bytes_that_a_write_still_needs_are_never_offered()
     {

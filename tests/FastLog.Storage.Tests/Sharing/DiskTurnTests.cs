@@ -198,6 +198,21 @@ public sealed class DiskTurnTests
         Assert.Equal(cachedFrom, $"{plan.CachedFrom}");
     }
 
+    [Theory]
+    [InlineData(20e6, true, "AtTail")]
+    [InlineData(60e6, true, "Late")]
+    [InlineData(60e6, false, "AtTail")]
+    [InlineData(150e6, false, "Late")]
+    public void History_takes_over_from_the_page_cache_before_the_limit_is_known(
+        double recordBytes, bool hasHistory, string cachedFrom)
+    {
+        var settings = DiskSettings.Default with { HasHistory = hasHistory };
+
+        var plan = DiskPlan.Of(limit: default, new DiskLoad { RecordBytes = recordBytes }, [], settings, default);
+
+        Assert.Equal(cachedFrom, $"{plan.CachedFrom}");
+    }
+
     [Fact]
     public void A_disk_without_commits_takes_large_pieces()
     {
