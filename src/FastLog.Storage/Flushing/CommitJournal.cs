@@ -134,7 +134,7 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
     {
         try
         {
-            if (!TryEnd(round))
+            if (!TryMakeDurable(round))
                 return false;
             var next = 0;
             var entries = CollectionsMarshal.AsSpan(round.Entries);
@@ -333,7 +333,7 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
         entry.Log.JournaledSequence = sequence;
     }
 
-    private bool TryEnd(JournalRound round)
+    private bool TryMakeDurable(JournalRound round)
     {
         _rounds.End(round);
         if (round.State == RoundState.Failed)
@@ -424,6 +424,6 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
     {
         var round = new JournalRound();
         round.Entries.AddRange(logs.Select(log => new JournalRound.Entry(log, log.Set.DirectoryPath, Flush: null)));
-        return TryPlan(round) && TryEnd(round);
+        return TryPlan(round) && TryMakeDurable(round);
     }
 }
