@@ -288,7 +288,8 @@ public sealed class HistoryRing
     {
         lock (_lock)
         {
-            if (_ring.FirstOrDefault(page => page.HasBytes) is not { HasLostBytes: true } page)
+            var page = _ring.FirstOrDefault(page => page.HasBytes) is { HasLostBytes: true } next ? next : FindOldest();
+            if (page is not { HasLostBytes: true })
             {
                 return null;
             }

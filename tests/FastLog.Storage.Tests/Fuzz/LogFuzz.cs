@@ -26,16 +26,8 @@ internal sealed class LogFuzz
     private readonly bool _isPlanned;
     private readonly FailingCalls _failing;
 
-    /// <param name="seed">Decides the whole history.</param>
-    /// <param name="flushMessages">The logs' flush.messages.</param>
-    /// <param name="isPlanned">Whether the disk has a limit that the logs reach.</param>
-    /// <param name="takesSnapshots">Whether there are <see cref="SnapshotSteps"/>.</param>
-    /// <param name="overlaps">Null for a history without <see cref="OverlappingRounds"/>.</param>
     public LogFuzz(
-        int seed,
-        long flushMessages,
-        bool isPlanned = false,
-        bool takesSnapshots = false,
+        int seed, long flushMessages, bool isPlanned = false, bool takesSnapshots = false,
         RoundMistake? overlaps = null)
     {
         _random = new Random(seed);
