@@ -363,8 +363,9 @@ internal sealed class LogFuzz
     private void AppendToFullDisk()
     {
         FuzzedLog log = Any;
-        // A busy log has space reserved, and would take the append.
-        WriteBehind(IdleMs);
+        // A log that gathers has space reserved, and would take the append. A quiet one with history rests later.
+        do WriteBehind(IdleMs);
+        while (log.Log.Gathering.IsGathering);
         Disk.CapacityBytes = Disk.UsedBytes() + _random.Next(60);
         log.AppendRefused();
         if (_stand.DirectoryOptions.SpaceReserveBytes > 0)
