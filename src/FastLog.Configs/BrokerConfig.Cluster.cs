@@ -6,6 +6,9 @@ public sealed partial record BrokerConfig
     /// <summary>Automatic balancing.</summary>
     public required BalanceConfig Balance { get; init; }
 
+    /// <summary>The rules for topics.</summary>
+    public required TopicPolicy TopicPolicy { get; init; }
+
     /// <summary>Tiered storage.</summary>
     public required TieringConfig Tiering { get; init; }
 

@@ -31,7 +31,7 @@ public static class BrokerConfigDefinitions
         .. ReplicationKeys.All, .. QuorumKeys.All, .. GroupKeys.All, .. ShareGroupKeys.All, .. TransactionKeys.All,
         .. StreamsGroupKeys.All, .. AssignmentKeys.All, .. RackKeys.OfBrokers,
         .. QuotaKeys.All, .. SaslKeys.All, .. SecurityKeys.All, .. TlsKeys.All, .. TokenKeys.All,
-        .. TieringKeys.All, .. BalanceKeys.All, .. IcebergKeys.All,
+        .. TieringKeys.All, .. BalanceKeys.All, .. IcebergKeys.All, .. RuleKeys.All,
     ]);
 
     /// <summary>Every definition, in the order of the names.</summary>

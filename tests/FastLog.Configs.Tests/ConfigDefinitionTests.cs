@@ -94,6 +94,14 @@ public sealed class ConfigDefinitionTests
             "num.sync.threads.per.data.dir",
             "replica.fetch.ahead.min.bytes",
             "schema.registry.listeners",
+            "topic.rules.exempt.pattern",
+            "topic.rules.max.partitions",
+            "topic.rules.max.retention.bytes",
+            "topic.rules.max.retention.ms",
+            "topic.rules.min.insync.replicas",
+            "topic.rules.min.replicas",
+            "topic.rules.min.retention.ms",
+            "topic.rules.name.pattern",
         ];
         Assert.Equal(own, BrokerConfigDefinitions.All.Select(definition => definition.Name).Intersect(own));
         // Those of Kafka 4.4, and a few that it has dropped.

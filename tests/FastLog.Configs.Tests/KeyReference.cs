@@ -21,6 +21,7 @@ internal static class KeyReference
         ("Node", NodeKeys.All),
         ("Listeners", [.. ListenerKeys.All, .. SocketKeys.All]),
         ("Topics", TopicKeys.All),
+        ("Rules for topics", RuleKeys.All),
         ("Logs", [.. LogKeys.All, .. CleanerKeys.All]),
         ("Replication", ReplicationKeys.All),
         ("Metadata quorum", QuorumKeys.All),

@@ -67,7 +67,7 @@ public sealed class ClientService : NodeService, IAsyncDisposable
         Warnings = new LimitWarnings(loggers.CreateLogger<LimitWarnings>(), time);
         Controller = controller;
         Hints = new LeaderHints(view);
-        Topics = new TopicCreation(controller, view, config);
+        Topics = new TopicCreation(controller, view, config) { Warnings = Warnings };
         var forSchemas = new CoordinatorContext(
             node, BackgroundWork.OnPool, time, loggers.CreateLogger<SchemaTopic>(), _stopping.Token);
         Registry = new RegistryAccess(

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.ObjectModel;
 using System.Globalization;
 using FastLog.Broker.Forwarding;
+using FastLog.Broker.Loggers;
 using FastLog.Broker.Requests;
 using FastLog.Configs;
 using FastLog.Metadata.Images;
@@ -29,6 +30,9 @@ public sealed class TopicCreation(ActiveController controller, IBrokerView broke
     private static readonly TimeSpan RemoteWait = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<string, byte> _underWay = new(StringComparer.Ordinal);
+
+    /// <summary>Logs the rules that refuse topics, since the answer to Metadata has no room for a reason.</summary>
+    public LimitWarnings? Warnings { get; init; }
 
     /// <summary>A replication factor, or the number of brokers that are not cordoned if that is lower.</summary>
     public static short CappedFactor(short factor, MetadataImage image) => BrokerConfig.InternalTopicReplicationFactor(
@@ -127,6 +131,14 @@ public sealed class TopicCreation(ActiveController controller, IBrokerView broke
         var response = (CreateTopicsResponse)await controller
             .AskAsync(context.Needing(header), request)
             .ConfigureAwait(false);
+        foreach (var refused in response.Topics.Where(topic => topic.ErrorCode == ErrorCode.PolicyViolation))
+        {
+            if (TopicPolicy.FindKeyIn(refused.ErrorMessage ?? "") is { } rule)
+            {
+                Warnings?.Reached($"A topic was not created automatically, because it would break the rule {rule}");
+            }
+        }
+
         return response.Topics
             .Where(topic => topic.ErrorCode is not (
                 ErrorCode.None or ErrorCode.TopicAlreadyExists or ErrorCode.RequestTimedOut or ErrorCode.NotController))

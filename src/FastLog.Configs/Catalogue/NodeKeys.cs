@@ -8,7 +8,8 @@ namespace FastLog.Configs.Catalogue;
 /// <summary>What this node is.</summary>
 internal static class NodeKeys
 {
-    private const string WithoutPolicy = "every valid topic and configuration is accepted";
+    private const string WithoutPolicy =
+        "only the topic.rules.* keys restrict topics; 'fastlog topic rules' lists them";
 
     public static ConfigDefinition[] All { get; } =
     [

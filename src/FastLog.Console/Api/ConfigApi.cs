@@ -1,5 +1,6 @@
 using FastLog.Client;
 using FastLog.Configs;
+using FastLog.Operations;
 using FastLog.WebConsole.Sessions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -25,6 +26,7 @@ internal static class ConfigApi
     {
         api.MapGet("/configs/{type}", ListAsync);
         api.MapPatch("/configs/{type}", ChangeAsync);
+        api.MapGet("/rules", ListRulesAsync);
     }
 
     /// <summary>Lists the configs of a 'broker', 'topic', 'group' or 'client-metrics'; what was set comes first.
@@ -39,16 +41,16 @@ internal static class ConfigApi
             let isSet = entry.Source != Client.ConfigSource.Default
             where !changed || (isSet && (entry.IsSensitive || entry.Value != definition?.Default))
             orderby !isSet
-            select new ConfigRow(
-                entry.Name,
-                entry.Value,
-                definition?.Default,
-                entry.Source,
-                entry.IsReadOnly,
-                entry.IsSensitive,
-                definition?.Documentation),
+            select RowOf(entry, definition),
             row => row.Name);
     }
+
+    /// <summary>Lists the rules for topics. They are configs of all brokers, and are set like those.</summary>
+    public static async Task<Paged<ConfigRow>> ListRulesAsync(Session session, [AsParameters] PageQuery query) =>
+        query.Cut(
+            from entry in await RulesInForce.ReadAsync(session.Admin, session.Ended)
+            select RowOf(entry, BrokerConfigDefinitions.Find(entry.Name)),
+            row => row.Name);
 
     /// <summary>Sets configs; null removes one. A broker without a name means all brokers.</summary>
     public static async Task<NoContent> ChangeAsync(
@@ -64,6 +66,15 @@ internal static class ConfigApi
             cancellationToken: session.Ended);
         return TypedResults.NoContent();
     }
+
+    private static ConfigRow RowOf(Client.ConfigEntry entry, ConfigDefinition? definition) => new(
+        entry.Name,
+        entry.Value,
+        definition?.Default,
+        entry.Source,
+        entry.IsReadOnly,
+        entry.IsSensitive,
+        definition?.Documentation);
 
     private static (ConfigResourceType Resource, ConfigCatalog Catalog) Find(string type) => type switch
     {

@@ -120,7 +120,8 @@ internal sealed class ConfigResourceRules(LiveBrokerConfig config, MetadataImage
 
             // Else turning it off for the cluster would not count while that node is the active controller.
             if (!isForAll
-                && (name == LeaderPreference.Key || name.StartsWith(BalanceConfig.Prefix, StringComparison.Ordinal)))
+                && (name == LeaderPreference.Key || name.StartsWith(BalanceConfig.Prefix, StringComparison.Ordinal)
+                    || name.StartsWith(TopicPolicy.Prefix, StringComparison.Ordinal)))
             {
                 return Invalid($"{name} cannot be set for one broker. Set it for all brokers.");
             }

@@ -86,7 +86,9 @@ public sealed partial class ControllerState
     {
         var resource = alteration.Resource;
         var rules = new ConfigResourceRules(_options.Config, image, resource);
-        if ((Resolve(rules, alteration, out after) ?? CheckMinIsr(image, resource, after)) is { } refusal)
+        if ((Resolve(rules, alteration, out after)
+            ?? CheckMinIsr(image, resource, after)
+            ?? new PolicyCheck(_options, image).OfConfigs(resource, rules.Current, after)) is { } refusal)
         {
             return refusal;
         }

@@ -65,6 +65,10 @@ public sealed partial class ControllerState
                 $"The topic {topic.Name} currently has {existing.PartitionsCount} partition(s); {topic.Count} would "
                 + "not be an increase.");
         }
+        if (new PolicyCheck(options, image).OfPartitions(topic.Name, topic.Count) is { } broken)
+        {
+            return broken;
+        }
         var added = topic.Count - existing.PartitionsCount;
         if (added > partitionsLeft)
         {

@@ -94,6 +94,18 @@ public sealed partial class ControllerState
         {
             return refusal;
         }
+        var hasUsualFactor = replicas[0].Length >= ReplicaDefaults.UsualFactor;
+        // Brokers ask for a minimum of 1 by themselves only for a topic with fewer replicas.
+        var isChosen = hasUsualFactor && overrides.GetValueOrDefault(ReplicaKeys.Minimum) == "1";
+        if (hasUsualFactor && defaults.MinimumOf(topic.Name) is { } minimum)
+        {
+            overrides.TryAdd(ReplicaKeys.Minimum, minimum.ToString(CultureInfo.InvariantCulture));
+        }
+        if (new PolicyCheck(_options, image).OfNewTopic(topic.Name, replicas.Length, replicas[0].Length, overrides)
+            is { } broken)
+        {
+            return broken;
+        }
         // Whoever needs a coordinators' topic first does not make it for himself.
         if (!InternalTopics.IsInternal(topic.Name) && mayChange?.Invoke(replicas.Length) == false)
         {
@@ -104,13 +116,6 @@ public sealed partial class ControllerState
         var id = _newId();
         Invariant.Check(image.FindTopic(id) is null, "a new topic id is used by no topic");
         records.Add(RecordVersions.Versioned(new TopicRecord { Name = topic.Name, TopicId = id }));
-        var hasUsualFactor = replicas[0].Length >= ReplicaDefaults.UsualFactor;
-        // Brokers ask for a minimum of 1 by themselves only for a topic with fewer replicas.
-        var isChosen = hasUsualFactor && overrides.GetValueOrDefault(ReplicaKeys.Minimum) == "1";
-        if (hasUsualFactor && defaults.MinimumOf(topic.Name) is { } minimum)
-        {
-            overrides.TryAdd(ReplicaKeys.Minimum, minimum.ToString(CultureInfo.InvariantCulture));
-        }
         var resource = new ConfigResource(ConfigResourceType.Topic, topic.Name);
         foreach (var (name, value) in overrides)
         {

@@ -48,6 +48,7 @@ public sealed partial class ControllerState
         var change = rules.Change(wanted.Partition);
         var refusal = wanted.BrokerIds is { } target
             ? Begin(image, partition, target, directories, change, wanted.KeepsReplicationFactor)
+                ?? new PolicyCheck(_options, image).OfReplicas(topic.Name, FactorOf(partition), target.Count)
             : Cancel(wanted, partition, rules, change);
         if (refusal is null)
         {
@@ -56,6 +57,10 @@ public sealed partial class ControllerState
 
         return refusal;
     }
+
+    // While replicas move, what counts is how many there will be.
+    private static int FactorOf(PartitionImage partition) =>
+        partition.Replicas.Length - partition.RemovingReplicas.Length;
 
     private static Refusal? Begin(
         MetadataImage image,
@@ -71,8 +76,7 @@ public sealed partial class ControllerState
             return invalid;
         }
 
-        // While replicas move, what counts is how many there will be.
-        var factor = partition.Replicas.Length - partition.RemovingReplicas.Length;
+        var factor = FactorOf(partition);
         if (keepsReplicationFactor && target.Count != factor)
         {
             return new(

@@ -21,6 +21,7 @@ internal static class TopicCommand
         AddPartitions(),
         ReplicateCommand.Create(),
         DeleteRecordsCommand.Create(),
+        RulesCommand.Create(),
     };
 
     private static Command CreateTopic()

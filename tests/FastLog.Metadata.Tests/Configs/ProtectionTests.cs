@@ -135,7 +135,8 @@ public sealed class ProtectionTests
     public void All_that_is_asked_for_is_told_in_one_line() =>
         Assert.Equal(
             "create.topic.policy.class.name, alter.config.policy.class.name: FastLog does not support this protection "
-            + "(remove the keys, and every valid topic and configuration is accepted); sasl.login.class: "
+            + "(remove the keys, and only the topic.rules.* keys restrict topics; 'fastlog topic rules' lists them); "
+            + "sasl.login.class: "
             + "FastLog does not support this protection (remove the key, and clients connect without authentication)",
             Assert.Throws<ConfigException>(() => Parse("""
                 create.topic.policy.class.name=com.example.Policy

@@ -16,6 +16,7 @@ import { Group, Groups } from "./views/groups";
 import { Login, logOut, onSessionEnd, restoreView } from "./views/login";
 import { Mirror, Mirrors } from "./views/mirrors";
 import { Reassignments } from "./views/reassignments";
+import { Rules } from "./views/rules";
 import { Schemas, Subject } from "./views/schemas";
 import { Security } from "./views/security";
 import { Topic, Topics } from "./views/topics";
@@ -39,6 +40,7 @@ const sections: Section[] = [
   { title: "Mirrors", icon: "M10 2v16M7 6L2 14h5zM13 6l5 8h-5z", All: Mirrors, One: Mirror },
   { title: "Events", icon: "M10 3a7 7 0 100 14 7 7 0 000-14M10 6v4l3 2", All: Events },
   { title: "Transactions", icon: "M6 3H3v14h3M14 3h3v14h-3M7 10l2 2 4-4", All: Transactions },
+  { title: "Rules", icon: "M10 2l7 3c0 7-2 10-7 13-5-3-7-6-7-13zM7 10l2 2 4-4", All: Rules },
   { title: "Security", icon: "M4 9h12v8H4zM7 9V6a3 3 0 016 0v3", All: Security },
   { title: "Client metrics", icon: "M2 10h3l3-6 4 12 3-6h3", All: ClientMetrics },
 ];

@@ -1,0 +1,52 @@
+using System.CommandLine;
+using FastLog.Configs;
+using FastLog.Operations;
+using FastLog.Server.Commands.Output;
+
+namespace FastLog.Server.Commands.Topics;
+
+/// <summary><c>fastlog topic rules</c>: what new topics and changes of topics must keep to.</summary>
+internal static class RulesCommand
+{
+    /// <summary>The command.</summary>
+    public static Command Create()
+    {
+        var json = ClientCommand.Json();
+        var command = new Command(
+            "rules", "Show the rules for topics. 'fastlog config set --brokers RULE=VALUE' sets one.")
+        {
+            ClientCommand.BootstrapServer(), json,
+        };
+        command.SetRun(async (parsed, cancellationToken) =>
+        {
+            await using var admin = ClientCommand.Connect(parsed);
+            var rules =
+                from config in await RulesInForce.ReadAsync(admin, cancellationToken).ConfigureAwait(false)
+                let key = BrokerConfigDefinitions.Find(config.Name)
+                select new Rule(config.Name, config.Value, config.Value != key?.Default, key?.Documentation);
+            CommandOutput.Write(new Document([.. rules]), parsed.GetValue(json), WriteForPeople);
+        });
+        return command;
+    }
+
+    private static void WriteForPeople(Document document, TextWriter writer)
+    {
+        if (document.Rules.Count == 0)
+        {
+            writer.WriteLine("this cluster enforces no rules: it runs Kafka or an earlier FastLog");
+            return;
+        }
+
+        var table = new TextTable().Text("RULE").Text("VALUE").Text("MEANING");
+        foreach (var rule in document.Rules)
+        {
+            table.Row(rule.Name, rule.IsSet ? rule.Value : null, rule.Description);
+        }
+
+        table.WriteTo(writer);
+    }
+
+    private sealed record Rule(string Name, string? Value, bool IsSet, string? Description);
+
+    private sealed record Document(IReadOnlyList<Rule> Rules);
+}
