@@ -63,9 +63,14 @@ public static class ClusterMetrics
             "Record batches appended, by topic.");
         meter.CreateObservableCounter(
             "fastlog.topic.sent",
-            () => figures.ByTopic(partition => partition.FetchedBytes),
+            () => figures.ByTopic(partition => partition.ConsumedBytes),
             "By",
-            "Bytes of records returned to fetches, by topic.");
+            "Bytes of records returned to consumers and share groups, by topic.");
+        meter.CreateObservableCounter(
+            "fastlog.topic.replicated",
+            () => figures.ByTopic(partition => partition.ReplicatedBytes),
+            "By",
+            "Bytes of records returned to followers, by topic.");
         meter.CreateObservableGauge(
             "fastlog.topic.size", () => figures.ByTopic(partition => partition.Log.SizeInBytes), "By",
             "Bytes of all local segments led here, by topic.");

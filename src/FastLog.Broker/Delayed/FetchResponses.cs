@@ -1,6 +1,7 @@
 using FastLog.Broker.FetchSessions;
 using FastLog.Broker.Requests;
 using FastLog.Broker.Topics;
+using FastLog.Broker.Usage;
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -48,6 +49,7 @@ public sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCache?
             var path = limits.IsFollower ? RackPaths.Replicate : RackPaths.Consume;
             state?.Traffic?.CountFetch(reads, limits.IsFollower);
             state?.Racks?.Count(context, path, reads.RecordsBytes, limits.RackId, limits.FollowerId);
+            Count(state?.Usage, reads, limits.IsFollower ? UsageKind.Replicated : UsageKind.Read);
             if (Fill(response, session, reads, context.Version))
             {
                 hints?.AddTo(response, context);
@@ -102,6 +104,23 @@ public sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCache?
         else if (session.Session is { } begun)
         {
             sessions?.Remove(begun.Id);
+        }
+    }
+
+    private static void Count(ConnectionUsage? usage, FetchReads reads, UsageKind kind)
+    {
+        if (usage is null || reads.RecordsBytes == 0)
+        {
+            return;
+        }
+
+        usage.NoteTime();
+        foreach (ref readonly var read in reads.All)
+        {
+            if (read.Records.SizeInBytes is > 0 and var bytes)
+            {
+                usage.CountRecords(kind, read.Partition!, bytes, read.NextOffset - read.Target.FetchOffset);
+            }
         }
     }
 
@@ -236,7 +255,7 @@ public sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCache?
         var records = reads.TakeRecords(index);
         if (records.SizeInBytes > 0)
         {
-            partition!.CountFetched(records.SizeInBytes);
+            partition!.CountFetched(records.SizeInBytes, reads.IsOfFollower);
             if (isThrottled)
             {
                 partition.CountThrottled(records.SizeInBytes);

@@ -19,6 +19,7 @@ using FastLog.Broker.Requests;
 using FastLog.Broker.Schemas;
 using FastLog.Broker.Telemetry;
 using FastLog.Broker.Topics;
+using FastLog.Broker.Usage;
 using FastLog.Cluster;
 using FastLog.Cluster.Health;
 using FastLog.Configs;
@@ -82,6 +83,7 @@ public sealed class ClientService : NodeService, IAsyncDisposable
         Wheel = new TimerWheel(time);
         ProducerIds = new ProducerIds(node.NodeId, () => node.BrokerEpoch, node.Channel);
         Telemetry = new ClientMetricsReceiver(view, config.TelemetryBytesMax, time);
+        Usage = new UsageService(node, time, heapBytes);
         Coordinators = new CoordinatorHost(node, config, ProducerIds, BackgroundWork.OnPool, loggers, time);
         node.Coordinators.Watch(Coordinators.FindProblems);
         node.Queues.Watch(() => Coordinators.Progress);
@@ -118,6 +120,7 @@ public sealed class ClientService : NodeService, IAsyncDisposable
             Quotas = quotas,
             Traffic = Traffic,
             Racks = Racks,
+            Usage = Usage,
             Budget = Budget,
             Warnings = Warnings,
         };
@@ -208,6 +211,9 @@ public sealed class ClientService : NodeService, IAsyncDisposable
     /// <summary>Counts and bounds what clients pile up; null without a heap to go by.</summary>
     public StateBudget? Budget { get; }
 
+    /// <summary>Counts who causes the load.</summary>
+    internal UsageService Usage { get; }
+
     /// <summary>Opens the listeners; when this returns clients are served.</summary>
     /// <exception cref="IOException">An address cannot be taken.</exception>
     public async Task StartAsync()
@@ -216,6 +222,7 @@ public sealed class ClientService : NodeService, IAsyncDisposable
         // Who connects finds a coordinator that loads, not none.
         await Coordinators.Followed.ConfigureAwait(false);
         await FollowHostsAsync().ConfigureAwait(false);
+        await Usage.StartAsync(_stopping.Token).ConfigureAwait(false);
         Budget?.Count();
         Listener.Open();
         if (Config.AdvertisedListeners.Any(listener => listener.Port == 0))
@@ -239,6 +246,7 @@ public sealed class ClientService : NodeService, IAsyncDisposable
         await _stopping.CancelAsync().ConfigureAwait(false);
         await Coordinators.DisposeAsync().ConfigureAwait(false);
         await Listener.DisposeAsync().ConfigureAwait(false);
+        await Usage.StopAsync().ConfigureAwait(false);
         Budget?.Dispose();
         _hosts.Dispose();
         Wheel.Dispose();

@@ -3,6 +3,7 @@ using FastLog.Broker.Listeners;
 using FastLog.Broker.Requests;
 using FastLog.Cluster.Health;
 using FastLog.Network;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security.Authorization;
@@ -78,13 +79,20 @@ internal sealed class BrokerDetails(ClientService broker)
         }
     }
 
-    /// <summary>Adds what has to be waited for: the broker's capacity, and the lag of groups.</summary>
+    /// <summary>Adds what has to be waited for: the broker's capacity and usage, and the lag of groups.</summary>
     public async ValueTask<DescribeClusterResponse> AddMeasuredAsync(
         DescribeClusterResponse response, DescribeClusterRequest request, RequestContext context)
     {
         if (request.CapacityWindowMs is > 0 and var windowMs && Has(context, AclOperation.Describe, response))
         {
             response.Capacity.Add(await broker.Capacity.DescribeAsync(context, windowMs).ConfigureAwait(false));
+        }
+
+        if (request.UsageWindowMs > 0)
+        {
+            // A socket's thread has no time to walk all meters.
+            await NodeEnvironment.Current.Run(() => broker.Usage.AddTo(response, request, context))
+                .ConfigureAwait(false);
         }
 
         if (LagAnswers.AreAskedBy(request))
@@ -119,6 +127,8 @@ internal sealed class BrokerDetails(ClientService broker)
             entry.Principal = connection.HasProved ? state.Principal.ToString() : null;
             (entry.ClientId, entry.RequestsCount) = (state.ClientId, state.RequestsCount);
             (entry.SoftwareName, entry.SoftwareVersion) = (state.SoftwareName, state.SoftwareVersion);
+            (entry.SaslMechanism, entry.TlsVersion) = (state.Gate?.Mechanism, connection.TlsVersion);
+            state.Usage?.AddRatesTo(entry);
         }
     }
 

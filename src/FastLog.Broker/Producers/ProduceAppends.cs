@@ -398,6 +398,12 @@ internal sealed class ProduceAppends(OperationPool<ProduceAppends> pool, TimerWh
             _endOffset = isWritten ? outcome.Appended.LastOffset + 1 : null;
             produce._operation.Fill(_entry, Partition, outcome);
             produce.Count(Partition.Topic, Records, _entry);
+            if (isWritten)
+            {
+                produce._context.State.Usage?.CountRecords(
+                    UsageKind.Written, Partition, Records.Length, _sent.Header.RecordsCount);
+            }
+
             Partition.Settle(_wait, outcome, Origin, IsAcksAll);
             if (_isQueued)
             {

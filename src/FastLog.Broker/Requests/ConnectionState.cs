@@ -5,6 +5,7 @@ using FastLog.Broker.Memory;
 using FastLog.Broker.Producers;
 using FastLog.Broker.Quotas;
 using FastLog.Broker.Racks;
+using FastLog.Broker.Usage;
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -41,6 +42,9 @@ public sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princip
 
     /// <summary>Counts traffic by rack; null on a broker without one. All connections share it.</summary>
     public RackTraffic? Racks { get; init; }
+
+    /// <summary>Counts what this connection does; null on a controller's listener.</summary>
+    internal ConnectionUsage? Usage { get; init; }
 
     /// <summary>Bounds what clients pile up; null where nothing does. All connections share it.</summary>
     public StateBudget? Budget { get; init; }

@@ -6,6 +6,7 @@ using FastLog.Broker.Memory;
 using FastLog.Broker.Producers;
 using FastLog.Broker.Quotas;
 using FastLog.Broker.Racks;
+using FastLog.Broker.Usage;
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Records;
@@ -38,6 +39,9 @@ public sealed class RequestDispatcher : IRequestProcessor
     /// <summary>Counts traffic by rack; null on a node without one.</summary>
     internal RackTraffic? Racks { get; init; }
 
+    /// <summary>Counts who causes the load; null on a controller's listener.</summary>
+    internal UsageService? Usage { get; init; }
+
     /// <summary>Bounds what clients pile up; null where nothing does.</summary>
     internal StateBudget? Budget { get; init; }
 
@@ -69,10 +73,11 @@ public sealed class RequestDispatcher : IRequestProcessor
     /// <inheritdoc/>
     public void OnConnected(Connection connection)
     {
+        var usage = Usage is null ? null : new ConnectionUsage(Usage, connection);
         if (connection.IsInProcess)
         {
             // The node itself asks, so it needs no login, and has all rights and no quota.
-            connection.State = new ConnectionState(Errors, KafkaPrincipal.Anonymous);
+            connection.State = new ConnectionState(Errors, KafkaPrincipal.Anonymous) { Usage = usage };
             connection.TryIntroduce(PeerKind.Operator);
             return;
         }
@@ -85,6 +90,7 @@ public sealed class RequestDispatcher : IRequestProcessor
             Quotas = Quotas,
             Traffic = Traffic,
             Racks = Racks,
+            Usage = usage,
             Budget = Budget,
             Refused = new RefusedBatches(Warnings),
         };
@@ -127,6 +133,7 @@ public sealed class RequestDispatcher : IRequestProcessor
         var header = RequestHeader.Decode(ref reader);
         state.ClientId = header.ClientId;
         state.RequestsCount++;
+        state.Usage?.CountRequest(state, frame.Length);
         if (connection.Kind == PeerKind.Unknown && !connection.TryIntroduce(PeerKinds.Of(header)))
         {
             response.CompleteWithoutResponse();

@@ -106,7 +106,7 @@ public sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
             _reader.Output = output;
             var acquired = state.Acquire(session.MemberId, budget, _reader, NowMs, _context.Clock.WallMs - NowMs);
             var error = acquired.Count > 0 ? ErrorCode.None : _reader.Error;
-            _partition.CountFetched(output.WrittenCount - before);
+            _partition.CountFetched(output.WrittenCount - before, isFollower: false);
             ReadWhatWasMissed(_reader);
             Settle();
             return (acquired, error, _diskRead);

@@ -208,12 +208,17 @@ internal sealed class ShareFetchOperation(ShareService shares, RequestContext re
 
         var entry = EntryOf(partition.Key);
         _fetched.Add((entry, start..RecordsBytes));
+        var recordsCount = 0L;
         foreach (var batch in acquired)
         {
+            recordsCount += batch.LastOffset - batch.FirstOffset + 1;
             var range = entry.AcquiredRecords.Add();
             (range.FirstOffset, range.LastOffset, _, range.DeliveryCount) = batch;
         }
 
+        var (usage, key) = (request.State.Usage, partition.Key);
+        usage?.NoteTime();
+        usage?.CountRecords(UsageKind.Read, key.TopicId, key.Partition, RecordsBytes - start, recordsCount);
         return ErrorCode.None;
     }
 }

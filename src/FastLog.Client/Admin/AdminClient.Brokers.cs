@@ -35,7 +35,14 @@ public sealed partial class AdminClient
                 RequestsCount = open.RequestsCount,
                 ReceivedBytes = open.ReceivedBytes,
                 SentBytes = open.SentBytes,
+                SaslMechanism = open.SaslMechanism,
+                TlsVersion = open.TlsVersion,
+                RequestsPerSecond = Rate(open.RecentRequestsCount, open.RecentMs),
+                ReceivedBytesPerSecond = Rate(open.RecentReceivedBytes, open.RecentMs),
+                SentBytesPerSecond = Rate(open.RecentSentBytes, open.RecentMs),
             })];
+
+        static double? Rate(long count, long ms) => ms > 0 ? Math.Round(1000.0 * count / ms, 2) : null;
     }
 
     /// <summary>The last lines of a broker's log; none if it is Kafka or an older FastLog. It takes DescribeConfigs on

@@ -38,4 +38,20 @@ public sealed record ConnectionDescription
 
     /// <summary>The bytes that the broker sent.</summary>
     public long SentBytes { get; init; }
+
+    /// <summary>The mechanism of its login, such as SCRAM-SHA-512; null without SASL, or from an older broker.
+    /// </summary>
+    public string? SaslMechanism { get; init; }
+
+    /// <summary>Such as TLSv1.3; null without TLS, or from an older broker.</summary>
+    public string? TlsVersion { get; init; }
+
+    /// <summary>Its requests in the last 10 to 15 seconds; null from an older broker.</summary>
+    public double? RequestsPerSecond { get; init; }
+
+    /// <summary>What the broker received in that time.</summary>
+    public double? ReceivedBytesPerSecond { get; init; }
+
+    /// <summary>What the broker sent in that time.</summary>
+    public double? SentBytesPerSecond { get; init; }
 }

@@ -25,7 +25,8 @@ internal sealed record BrokerState(
 internal sealed record ReplicaRow(
     string Topic, int Partition, int Leader, IReadOnlyList<int> Replicas, IReadOnlyList<int> Isr, long? SizeBytes);
 
-/// <summary>The connections of one client to a broker, added up.</summary>
+/// <summary>The connections of one client to a broker, added up. 'login' has their SASL mechanisms and TLS
+/// versions. An older broker tells neither these nor rates.</summary>
 internal sealed record ClientRow(
     string? ClientId,
     string? Principal,
@@ -34,7 +35,10 @@ internal sealed record ClientRow(
     int Connections,
     long Requests,
     long ReceivedBytes,
-    long SentBytes);
+    long SentBytes,
+    string? Login,
+    double? ReceivedBytesPerSecond,
+    double? SentBytesPerSecond);
 
 /// <summary>One broker.</summary>
 internal static class BrokerApi
@@ -92,7 +96,7 @@ internal static class BrokerApi
             row => $"{row.Topic}-{row.Partition}");
     }
 
-    /// <summary>Lists the clients that are connected to a broker, the busiest first.</summary>
+    /// <summary>Lists the clients that are connected to a broker, the busiest now first.</summary>
     public static async Task<Paged<ClientRow>> ClientsAsync(
         Session session, int id, [AsParameters] PageQuery query, CancellationToken cancellationToken)
     {
@@ -103,7 +107,10 @@ internal static class BrokerApi
         return query.Cut(
             from open in connections
             group open by (open.ClientId, open.Principal, open.Host, open.SoftwareName, open.SoftwareVersion) into same
-            orderby same.Sum(open => open.ReceivedBytes + open.SentBytes) descending
+            let hasRates = same.First().SentBytesPerSecond is not null
+            let logins = same.SelectMany(open => new[] { open.SaslMechanism, open.TlsVersion }).OfType<string>()
+            orderby same.Sum(open => open.ReceivedBytesPerSecond + open.SentBytesPerSecond) descending,
+                same.Sum(open => open.ReceivedBytes + open.SentBytes) descending
             select new ClientRow(
                 same.Key.ClientId,
                 same.Key.Principal,
@@ -112,7 +119,10 @@ internal static class BrokerApi
                 same.Count(),
                 same.Sum(open => open.RequestsCount),
                 same.Sum(open => open.ReceivedBytes),
-                same.Sum(open => open.SentBytes)),
+                same.Sum(open => open.SentBytes),
+                logins.Any() ? string.Join(", ", logins.Distinct()) : null,
+                hasRates ? same.Sum(open => open.ReceivedBytesPerSecond) : null,
+                hasRates ? same.Sum(open => open.SentBytesPerSecond) : null),
             row => $"{row.ClientId} {row.Principal} {row.Host} {row.Software}");
     }
 

@@ -73,6 +73,9 @@ public sealed class Connection
     /// </summary>
     public X509Certificate2? PeerCertificate => _transport.PeerCertificate;
 
+    /// <inheritdoc cref="TransportLayer.TlsVersion"/>
+    public string? TlsVersion => _transport.TlsVersion;
+
     /// <summary>Whether the kernel can send from files here. Over TLS their bytes pass through memory.</summary>
     public bool SendsFromFiles => _transport is PlaintextTransportLayer;
 

@@ -47,6 +47,9 @@ public abstract class TransportLayer
     /// none.</summary>
     public virtual X509Certificate2? PeerCertificate => null;
 
+    /// <summary>What the handshake agreed on, such as TLSv1.3; null before it, and in plaintext.</summary>
+    public string? TlsVersion { get; protected set; }
+
     /// <summary>Whether the peer is known to have closed the connection, though bytes may still be unread.</summary>
     public virtual bool HasPeerLeft => Socket is not null && PeerState.HasLeft(Socket);
 

@@ -78,6 +78,7 @@ public sealed partial class ReplicaRegistry
         {
             Tiering = Tiering,
             Mirror = topic.Mirror,
+            OnOwnAppend = (written, bytes, records) => OnOwnAppend?.Invoke(written, bytes, records),
         };
         replica.Update(settings, config);
         replica.Update(topic.Remote?.LogOf(index));

@@ -73,6 +73,9 @@ public sealed partial class ReplicaRegistry
     /// <summary>What followers report to their leaders of this broker's memory. The broker sets it.</summary>
     public Func<long> FindFreeStateBytes { get; set; } = static () => -1;
 
+    /// <summary>Hears the bytes and records that coordinators, mirrors and the like append. It must be quick.</summary>
+    public Action<Replica, long, long>? OnOwnAppend { get; set; }
+
     /// <summary>
     /// The partition, or null if this broker does not lead it, its topic is unknown, or its log could not be opened
     /// (then the image names this broker as leader, and the answer is KAFKA_STORAGE_ERROR).

@@ -27,7 +27,7 @@ public sealed partial class Partition : IMirrorTarget
         var outcome = FindRefusal(AppendOrigin.Mirror, isAcksAll: true)
             ?? OutcomeOf(Log.Append(records, AppendOrigin.Mirror, LeaderEpoch));
         appended = outcome.Appended;
-        return outcome.Error;
+        return CountOwn(outcome, records.Length).Error;
     }
 
     bool IMirrorTarget.TryWaitForDurable(IOffsetWaiter w, long endOffset) => TryWaitForDurable(w, endOffset);

@@ -55,7 +55,7 @@ public sealed partial class Partition
             && FindRefusal(AppendOrigin.Coordinator, isAcksAll: true) is null
             && Log.TryAppendToMemory(new(batch), AppendOrigin.Coordinator, LeaderEpoch, guard, out _, out var appended))
         {
-            return new(OutcomeOf(appended));
+            return new(CountOwn(OutcomeOf(appended), CountedBytesOf(batch)));
         }
 
         var done = new TaskCompletionSource<AppendOutcome>();
@@ -128,6 +128,20 @@ public sealed partial class Partition
         }
     }
 
+    // A transaction's marker is no record.
+    private static int CountedBytesOf(ReadOnlyMemory<byte> batch) =>
+        RecordBatchHeader.TryRead(batch.Span, out var header) && !header.IsControl ? batch.Length : 0;
+
+    private AppendOutcome CountOwn(in AppendOutcome outcome, long bytes)
+    {
+        if (outcome.Error == ErrorCode.None && bytes > 0)
+        {
+            Replica.OnOwnAppend?.Invoke(Replica, bytes, outcome.Appended.LastOffset - outcome.Appended.BaseOffset + 1);
+        }
+
+        return outcome;
+    }
+
     private CopiedAppend BeginAppend(
         ReadOnlyMemory<byte> batch,
         AppendOrigin origin,
@@ -135,7 +149,8 @@ public sealed partial class Partition
         Action<AppendOutcome> onDone,
         Func<ErrorCode>? check)
     {
-        var append = new CopiedAppend(onDone, check)
+        var bytes = CountedBytesOf(batch);
+        var append = new CopiedAppend(outcome => onDone(CountOwn(outcome, bytes)), check)
         {
             Records = new(batch),
             Origin = origin,

@@ -30,7 +30,8 @@ public sealed partial class Partition : ILogListener
     private int _leaderEpoch;
     private long _highWatermark;
     private long _lastStableOffset;
-    private long _fetchedBytes;
+    private long _consumedBytes;
+    private long _replicatedBytes;
     private int _failure;
     private int _inSyncReplicasCount;
     private LeaderReplication? _followers;
@@ -140,10 +141,17 @@ public sealed partial class Partition : ILogListener
     internal LeaderReplication? Followers => Volatile.Read(ref _followers);
 
     /// <summary>Bytes of records that fetches were answered with.</summary>
-    public long FetchedBytes => Volatile.Read(ref _fetchedBytes);
+    public long FetchedBytes => ConsumedBytes + ReplicatedBytes;
+
+    /// <summary>The part of <see cref="FetchedBytes"/> that went to consumers and share groups.</summary>
+    public long ConsumedBytes => Volatile.Read(ref _consumedBytes);
+
+    /// <summary>The part of <see cref="FetchedBytes"/> that went to followers.</summary>
+    public long ReplicatedBytes => Volatile.Read(ref _replicatedBytes);
 
     /// <summary>A fetch is answered with so many bytes of records.</summary>
-    public void CountFetched(int sizeInBytes) => Interlocked.Add(ref _fetchedBytes, sizeInBytes);
+    public void CountFetched(int sizeInBytes, bool isFollower) =>
+        Interlocked.Add(ref isFollower ? ref _replicatedBytes : ref _consumedBytes, sizeInBytes);
 
     /// <summary>How many wait for the high watermark; for metrics and tests.</summary>
     public int HighWatermarkWaitersCount => _highWatermarkWaiters.Count + _watchers.Count;

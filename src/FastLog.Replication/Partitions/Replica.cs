@@ -97,6 +97,9 @@ public sealed partial class Replica
         set => _mirror = value;
     }
 
+    /// <summary>Hears the bytes and records that the broker itself appends as the leader.</summary>
+    internal Action<Replica, long, long>? OnOwnAppend { get; init; }
+
     /// <summary>What fetches for the replica while another node leads.</summary>
     public IFollowerRole? Following => Volatile.Read(ref _following);
 

@@ -54,6 +54,12 @@ internal sealed class TlsTransportLayer : TransportLayer
             await _authenticate(_stream, cancellationToken).ConfigureAwait(false);
             // Kept here, as the stream tells nothing any more once it is closed.
             _peerCertificate = _stream.RemoteCertificate as X509Certificate2;
+            TlsVersion = _stream.SslProtocol switch
+            {
+                SslProtocols.Tls13 => "TLSv1.3",
+                SslProtocols.Tls12 => "TLSv1.2",
+                var older => older.ToString(),
+            };
             _encrypted.IsEstablished = true;
         }
         catch (Exception e) when (_encrypted.IsPlaintext && e is AuthenticationException or IOException)

@@ -1,13 +1,14 @@
 using FastLog.Client;
 using FastLog.Protocol;
 using FastLog.Server.Commands.Output;
+using FastLog.Server.Commands.Top;
 
 namespace FastLog.Server.Commands.Clients;
 
 /// <summary>A broker whose connections are not in the list.</summary>
 internal sealed record UnlistedBroker(int BrokerId, string Reason);
 
-/// <summary>The connections of a cluster's brokers, those with the most traffic first.</summary>
+/// <summary>The connections of a cluster's brokers, those with the most traffic now first.</summary>
 internal sealed record ClientList(
     IReadOnlyList<ConnectionDescription> Connections, IReadOnlyList<UnlistedBroker> Unlisted)
 {
@@ -24,7 +25,8 @@ internal sealed record ClientList(
         return new ClientList(
             [
                 .. answers.SelectMany(answer => answer.Connections)
-                    .OrderByDescending(open => open.ReceivedBytes + open.SentBytes),
+                    .OrderByDescending(open => open.ReceivedBytesPerSecond + open.SentBytesPerSecond)
+                    .ThenByDescending(open => open.ReceivedBytes + open.SentBytes),
             ],
             [.. answers.SelectMany(answer => answer.Unlisted)]);
 
@@ -49,13 +51,16 @@ internal sealed record ClientList(
     private static void WriteTable(ClientList list, TextWriter writer)
     {
         var table = new TextTable().Number("BROKER").Text("LISTENER").Text("ADDRESS").Text("USER").Text("CLIENT-ID")
-            .Text("SOFTWARE").Text("VERSION").Number("AGE").Number("REQUESTS").Number("RECEIVED").Number("SENT");
+            .Text("SOFTWARE").Text("VERSION").Number("AGE").Number("REQUESTS").Number("RECEIVED").Number("SENT")
+            .Number("REQUESTS/S").Number("RECEIVED/S").Number("SENT/S").Text("SASL").Text("TLS");
         foreach (var open in list.Connections)
         {
             table.Row(
                 open.BrokerId, open.Listener, new BrokerEndpoint(open.Host, open.Port), open.Principal, open.ClientId,
                 open.SoftwareName, open.SoftwareVersion, Age.Show(open.AgeMs), open.RequestsCount,
-                ByteSize.Show(open.ReceivedBytes), ByteSize.Show(open.SentBytes));
+                ByteSize.Show(open.ReceivedBytes), ByteSize.Show(open.SentBytes),
+                TopOutput.Count(open.RequestsPerSecond), TopOutput.Bytes(open.ReceivedBytesPerSecond),
+                TopOutput.Bytes(open.SentBytesPerSecond), open.SaslMechanism, open.TlsVersion);
         }
 
         table.WriteTo(writer);

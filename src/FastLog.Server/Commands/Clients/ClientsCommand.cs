@@ -23,7 +23,7 @@ internal static class ClientsCommand
         };
         var json = ClientCommand.Json();
         var command = new Command(
-            "clients", "List the brokers' connections with user, client id, software and traffic, the busiest first.")
+            "clients", "List the brokers' connections with user, client id, login and traffic, the busiest now first.")
         {
             brokers, user, clientId, ClientCommand.BootstrapServer(), json,
         };

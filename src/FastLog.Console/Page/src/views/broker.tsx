@@ -1,5 +1,5 @@
 import { useApi } from "../api";
-import { bytes, count, plural, time } from "../format";
+import { bytes, count, plural, rate, time } from "../format";
 import { Badge, Heading, Loaded, Replicas, Stat, Tabs } from "../parts/layout";
 import { List } from "../parts/tables";
 import { link } from "../route";
@@ -32,7 +32,8 @@ type Replica = {
   isr: number[];
   sizeBytes: number | null;
 };
-type Client = Record<"clientId" | "principal" | "software", string | null> &
+type Client = Record<"clientId" | "principal" | "software" | "login", string | null> &
+  Record<"receivedBytesPerSecond" | "sentBytesPerSecond", number | null> &
   Record<"connections" | "requests" | "receivedBytes" | "sentBytes", number> & { host: string };
 
 const isGone = ({ fenced, status }: BrokerRow) => fenced || status === "Silent";
@@ -179,6 +180,9 @@ const Clients = ({ path, ...broker }: BrokerRow & { path: string }) => (
       ],
       ["User", (client) => client.principal ?? "–"],
       ["Host", (client) => client.host],
+      ["Login", (client) => client.login ?? "–", "wrap"],
+      ["In now", (client) => rate(client.receivedBytesPerSecond), "number"],
+      ["Out now", (client) => rate(client.sentBytesPerSecond), "number"],
       ["Connections", (client) => count(client.connections), "number"],
       ["Requests", (client) => count(client.requests), "number"],
       ["In", (client) => bytes(client.receivedBytes), "number"],
