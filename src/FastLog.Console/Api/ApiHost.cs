@@ -65,6 +65,8 @@ internal sealed class ApiHost : IAsyncDisposable
         OverviewApi.Map(api);
         BrokerApi.Map(api);
         CapacityApi.Map(api);
+        UsageApi.Map(api);
+        ApplyApi.Map(api);
         ZoneApi.Map(api);
         ConfigApi.Map(api);
         TopicApi.Map(api);

@@ -28,16 +28,16 @@ public static class PropertiesFile
     /// <see cref="RequireText"/>.</summary>
     /// <exception cref="FormatException">It cannot be read, is too large or malformed; the message names
     /// it.</exception>
-    public static TResult Read<TResult>(string path, Func<string, TResult> parse)
+    public static TResult Read<TResult>(string path, Func<string, TResult> parse, int bytesMax = BytesMax)
     {
         try
         {
             using var reader = new StreamReader(path);
-            var text = new char[BytesMax + 1];
+            var text = new char[bytesMax + 1];
             var length = reader.ReadBlock(text);
-            return length <= BytesMax
+            return length <= bytesMax
                 ? parse(new string(text, 0, length))
-                : throw new FormatException($"the file is larger than {BytesMax} bytes");
+                : throw new FormatException($"the file is larger than {bytesMax} bytes");
         }
         catch (FormatException e)
         {

@@ -7,6 +7,7 @@ import { link, route } from "./route";
 import "./styles/base.css";
 import "./styles/frame.css";
 import "./styles/parts.css";
+import { Files } from "./views/apply";
 import { Broker } from "./views/broker";
 import { Capacity } from "./views/capacity";
 import { ClientMetrics, Transactions } from "./views/clients";
@@ -19,6 +20,7 @@ import { Reassignments } from "./views/reassignments";
 import { Rules } from "./views/rules";
 import { Schemas, Subject } from "./views/schemas";
 import { Security } from "./views/security";
+import { Top } from "./views/top";
 import { Topic, Topics } from "./views/topics";
 import { Zones } from "./views/zones";
 
@@ -34,6 +36,7 @@ const sections: Section[] = [
     One: Group,
   },
   { title: "Schemas", icon: "M7 3C3 3 6 10 3 10c3 0 0 7 4 7M13 3c4 0 1 7 4 7-3 0 0 7-4 7", All: Schemas, One: Subject },
+  { title: "Top", icon: "M4 17V3M10 17V8M16 17v-5", All: Top },
   { title: "Capacity", icon: "M4 16a8 8 0 1112 0M10 12l3-5", All: Capacity },
   { title: "Zones", icon: "M7 2h6v5H7zM2 13h6v5H2zM12 13h6v5h-6zM9 7l-4 6M11 7l4 6", All: Zones },
   { title: "Reassignments", icon: "M3 6h14l-3-3M17 14H3l3 3", All: Reassignments },
@@ -42,6 +45,7 @@ const sections: Section[] = [
   { title: "Transactions", icon: "M6 3H3v14h3M14 3h3v14h-3M7 10l2 2 4-4", All: Transactions },
   { title: "Rules", icon: "M10 2l7 3c0 7-2 10-7 13-5-3-7-6-7-13zM7 10l2 2 4-4", All: Rules },
   { title: "Security", icon: "M4 9h12v8H4zM7 9V6a3 3 0 016 0v3", All: Security },
+  { title: "Files", icon: "M5 2h7l4 4v12H5zM8 10h5M8 14h5", All: Files },
   { title: "Client metrics", icon: "M2 10h3l3-6 4 12 3-6h3", All: ClientMetrics },
 ];
 

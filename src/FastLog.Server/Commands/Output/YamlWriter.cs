@@ -1,4 +1,5 @@
 using System.Text.Json;
+using FastLog.Operations;
 
 namespace FastLog.Server.Commands.Output;
 

@@ -45,6 +45,11 @@ internal sealed class ExitCodeHelp(HelpAction help) : SynchronousCommandLineActi
                 [done, failed, usage, (
                     CommandLine.WarningExitCode,
                     "The command finished, but something was not mirrored; see its warnings.")],
+            ["top"] =>
+                [done, (CommandLine.FailedExitCode, "A broker's load is unknown, or the command failed."), usage],
+            ["apply"] => [done, failed, (CommandLine.UsageExitCode, "The command line or the file is invalid.")],
+            ["export"] =>
+                [done, failed, usage, (CommandLine.WarningExitCode, "The file lacks what your ACLs hide from you.")],
             ["storage", "info"] => [done, (CommandLine.FailedExitCode, "A directory has a problem."), usage],
             ["log", "verify"] =>
                 [done, failed, (CommandLine.UsageExitCode, "Damage was found, or the command line is invalid.")],

@@ -17,7 +17,7 @@ internal static class Overview
     private static readonly (string Title, string[] Names)[] Groups =
     [
         ("Topics and records", ["topic", "produce", "consume", "group", "share", "transaction", "schema", "table"]),
-        ("Clusters", ["cluster", "config", "quota", "log-dirs", "mirror", "bench"]),
+        ("Clusters", ["cluster", "top", "config", "quota", "apply", "export", "log-dirs", "mirror", "bench"]),
         ("A node on this machine", ["server", "doctor", "storage", "log", "debug"]),
         ("Security", ["user", "acl", "token", "tls"]),
         ("This program", ["profile", "completion", "man", "script-names", "version", "help"]),

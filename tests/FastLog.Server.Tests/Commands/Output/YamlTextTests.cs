@@ -1,5 +1,5 @@
 using System.Text.Json;
-using FastLog.Server.Commands.Output;
+using FastLog.Operations;
 
 namespace FastLog.Server.Tests.Commands.Output;
 

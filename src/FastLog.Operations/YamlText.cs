@@ -3,10 +3,10 @@ using System.Text.RegularExpressions;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
-namespace FastLog.Server.Commands.Output;
+namespace FastLog.Operations;
 
 /// <summary>Writes a JSON document as YAML that readers of versions 1.1 and 1.2 take for the same data.</summary>
-internal static partial class YamlText
+public static partial class YamlText
 {
     /// <summary>The document in block style, without the end of its last line.</summary>
     public static string Of(JsonElement document)

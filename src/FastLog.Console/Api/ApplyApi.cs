@@ -1,0 +1,37 @@
+using FastLog.Operations.Teams;
+using FastLog.WebConsole.Sessions;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Routing;
+
+namespace FastLog.WebConsole.Api;
+
+/// <summary>The YAML text of a file, and what it may remove. Without 'execute', nothing is changed.</summary>
+internal sealed record FileToApply(string File, Pruning? Prune = null, bool Execute = false);
+
+/// <summary>The YAML text of a file, and what it lacks because the user may not read it.</summary>
+internal sealed record ExportedFile(string File, IReadOnlyList<string> Omissions);
+
+/// <summary>Files of topics, configs, ACLs and quotas.</summary>
+internal static class ApplyApi
+{
+    public static void Map(IEndpointRouteBuilder api)
+    {
+        api.MapPost("/apply", ApplyAsync);
+        api.MapGet("/export", ExportAsync);
+    }
+
+    /// <summary>Compares the cluster with a file, and with 'execute' makes it match. Check 'problems' in the answer.
+    /// </summary>
+    public static Task<TeamApply> ApplyAsync(Session session, FileToApply body, CancellationToken cancellationToken) =>
+        TeamApply.RunAsync(
+            session.Admin, TeamFile.Parse(body.File), body.Prune ?? new(), body.Execute, cancellationToken);
+
+    /// <summary>Writes a file of the topics with a prefix, and of the ACLs and quotas of a user. Both may be repeated;
+    /// without either, the file has everything.</summary>
+    public static async Task<ExportedFile> ExportAsync(
+        Session session, string[] prefix, string[] user, CancellationToken cancellationToken)
+    {
+        var export = await TeamExport.ReadAsync(session.Admin, prefix, user, cancellationToken);
+        return new(export.File.ToYaml(), export.Omissions);
+    }
+}

@@ -1,0 +1,120 @@
+using FastLog.Client;
+using FastLog.Protocol;
+
+namespace FastLog.Operations.Teams;
+
+/// <summary>How a cluster differs from a file, and what was done about it.</summary>
+/// <param name="Changes">What would be changed. With 'executed', what was changed.</param>
+/// <param name="Kept">What the file lacks, and pruning would remove.</param>
+/// <param name="Problems">Why the file cannot be applied. With 'executed', why that stopped partway.</param>
+/// <param name="Executed">Whether changes were sent.</param>
+public sealed record TeamApply(
+    IReadOnlyList<TeamChange> Changes, IReadOnlyList<TeamChange> Kept, IReadOnlyList<string> Problems, bool Executed)
+{
+    private const int LooksMax = 50;
+    private const int LookPauseMs = 100;
+
+    /// <summary>Compares, and has the cluster validate each change. With <paramref name="execute"/> it then makes the
+    /// changes, unless one of them was refused. It uses only Kafka's APIs.</summary>
+    /// <exception cref="KafkaException">No broker answers; nothing was changed.</exception>
+    public static async Task<TeamApply> RunAsync(
+        AdminClient admin, TeamFile file, Pruning pruning, bool execute, CancellationToken cancellationToken)
+    {
+        var plan = await PlanAsync(admin, file, pruning, cancellationToken).ConfigureAwait(false);
+        List<TeamChange> changes = [.. plan.Steps.SelectMany(step => step.Changes)];
+        foreach (var step in plan.Steps)
+        {
+            try
+            {
+                await step.SendAsync(admin, true, cancellationToken).ConfigureAwait(false);
+            }
+            catch (KafkaException e) when (!e.ErrorCode.IsRetriable())
+            {
+                plan.Problems.Add(e.Message);
+            }
+        }
+
+        if (changes.Exists(change => change.Kind == "acl")
+            && !await admin.MayAlterClusterAsync(cancellationToken).ConfigureAwait(false))
+        {
+            plan.Problems.Add("changing ACLs takes Alter on the cluster, which your ACLs do not allow");
+        }
+
+        if (!execute || plan.Problems.Count > 0 || changes.Count == 0)
+        {
+            return new(changes, plan.Kept, plan.Problems, Executed: false);
+        }
+
+        changes.Clear();
+        try
+        {
+            foreach (var step in plan.Steps)
+            {
+                await step.SendAsync(admin, false, cancellationToken).ConfigureAwait(false);
+                changes.AddRange(step.Changes);
+            }
+
+            await WaitUntilShownAsync(admin, file, pruning, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is KafkaException or OperationCanceledException)
+        {
+            plan.Problems.Add(e is KafkaException ? e.Message : "the run was interrupted");
+        }
+
+        return new(changes, plan.Kept, plan.Problems, Executed: true);
+    }
+
+    private static async Task<TeamPlan> PlanAsync(
+        AdminClient admin, TeamFile file, Pruning pruning, CancellationToken cancellationToken)
+    {
+        // Only what the file speaks of is read, so that a team needs no rights beyond that.
+        var survey = new TeamSurvey(admin, cancellationToken);
+        var topics = file.Topics.ToDictionary(topic => topic.Name);
+        var readsQuotas = file.Quotas.Count > 0 || (pruning.Quotas && file.Principals.Count > 0);
+        var present = new TeamFile
+        {
+            Topics = await survey
+                .ReadTopicsAsync(topics.ContainsKey, name => pruning.Configs || topics[name].Configs.Count > 0)
+                .ConfigureAwait(false),
+            BrokerConfigs =
+                file.BrokerConfigs is null ? null : await survey.ReadBrokerConfigsAsync().ConfigureAwait(false),
+            Acls = file.Principals.Count > 0 ? await survey.ReadAclsAsync().ConfigureAwait(false) : [],
+            Quotas = readsQuotas ? await survey.ReadQuotasAsync().ConfigureAwait(false) : [],
+        };
+        List<string> secrets = file.BrokerConfigs is { Count: > 0 } configs
+            ? [.. (await survey.ReadSecretKeysAsync().ConfigureAwait(false)).Intersect(configs.Keys)]
+            : [];
+        List<string> problems =
+        [
+            .. survey.Refusals,
+            .. secrets.Select(key => $"{key} is a secret, so it cannot be compared: set it with 'fastlog config set'"),
+        ];
+        if (survey.LacksAuthorizer && file.Acls.Count > 0)
+        {
+            problems.Add("the file has ACLs, but the cluster has no authorizer: set authorizer.class.name");
+        }
+
+        // What could not be read would look as if it were missing, so nothing is compared then.
+        var plan = new TeamPlan(problems.Count == 0 ? file : new(), present, pruning);
+        plan.Problems.AddRange(problems);
+        return plan;
+    }
+
+    // Brokers learn of a change a moment after the controller has answered. A second run must not find it missing.
+    private static async Task WaitUntilShownAsync(
+        AdminClient admin, TeamFile file, Pruning pruning, CancellationToken cancellationToken)
+    {
+        for (var look = 0; look < LooksMax; look++)
+        {
+            if (await PlanAsync(admin, file, pruning, cancellationToken).ConfigureAwait(false) is { Steps: [] })
+            {
+                return;
+            }
+
+            await Task.Delay(LookPauseMs, cancellationToken).ConfigureAwait(false);
+        }
+
+        throw new KafkaException(
+            ErrorCode.RequestTimedOut, "all changes were accepted, but the brokers do not show all of them yet");
+    }
+}

@@ -1,0 +1,45 @@
+using FastLog.Client;
+using FastLog.Security;
+
+namespace FastLog.Operations.Teams;
+
+/// <summary>What a cluster has, as a file that <see cref="TeamApply"/> takes.</summary>
+/// <param name="File">The file.</param>
+/// <param name="Omissions">What it lacks because the user may not read it.</param>
+public sealed record TeamExport(TeamFile File, IReadOnlyList<string> Omissions)
+{
+    /// <summary>Reads the topics with these prefixes, and the ACLs and quotas of these users. With neither it reads
+    /// everything, and the configs of all brokers too.</summary>
+    /// <exception cref="KafkaException">No broker answers.</exception>
+    public static async Task<TeamExport> ReadAsync(
+        AdminClient admin,
+        IReadOnlyList<string> prefixes,
+        IReadOnlyList<string> users,
+        CancellationToken cancellationToken)
+    {
+        var survey = new TeamSurvey(admin, cancellationToken);
+        var isAll = prefixes.Count == 0 && users.Count == 0;
+        var principals = users.Select(user => KafkaPrincipal.Parse(user) ?? KafkaPrincipal.User(user)).ToHashSet();
+        var topics = await survey.ReadTopicsAsync(
+                name => isAll || prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)), _ => true)
+            .ConfigureAwait(false);
+        var acls = isAll || users.Count > 0 ? await survey.ReadAclsAsync().ConfigureAwait(false) : [];
+        var quotas = isAll || users.Count > 0 ? await survey.ReadQuotasAsync().ConfigureAwait(false) : [];
+        var file = new TeamFile
+        {
+            Topics = [.. topics.Select(topic => topic with { Configs = WithoutThrottles(topic.Configs) })],
+            BrokerConfigs =
+                isAll ? WithoutThrottles(await survey.ReadBrokerConfigsAsync().ConfigureAwait(false)) : null,
+            Acls = [.. acls.Where(acl => isAll || principals.Contains(KafkaPrincipal.Parse(acl.Principal)!))],
+            Quotas =
+            [
+                .. quotas.Where(quota =>
+                    isAll || (quota.Entity.User?.Name is { } user && principals.Contains(KafkaPrincipal.User(user)))),
+            ],
+        };
+        return new(file, survey.Refusals);
+    }
+
+    private static Dictionary<string, string> WithoutThrottles(IReadOnlyDictionary<string, string> configs) =>
+        configs.Where(config => !TeamPlan.IsThrottle(config.Key)).ToDictionary();
+}

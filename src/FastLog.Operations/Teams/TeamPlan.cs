@@ -1,0 +1,230 @@
+using System.Globalization;
+using FastLog.Client;
+using FastLog.Security;
+using FastLog.Security.Authorization;
+
+namespace FastLog.Operations.Teams;
+
+/// <summary>Changes that one request makes.</summary>
+/// <param name="Changes">What it changes.</param>
+/// <param name="SendAsync">Sends it; with true, only to be validated.</param>
+internal sealed record TeamStep(
+    IReadOnlyList<TeamChange> Changes, Func<AdminClient, bool, CancellationToken, Task> SendAsync);
+
+/// <summary>Decides which requests make a cluster match a file. It sends none of them.</summary>
+internal sealed class TeamPlan
+{
+    private const int AclsAtOnceMax = 1_000;
+
+    private readonly TeamFile _wanted;
+    private readonly Pruning _pruning;
+
+    public TeamPlan(TeamFile wanted, TeamFile present, Pruning pruning)
+    {
+        (_wanted, _pruning) = (wanted, pruning);
+        if (wanted.BrokerConfigs is { } configs)
+        {
+            PlanConfigs(ConfigResourceType.Broker, "", configs, present.BrokerConfigs!);
+        }
+
+        var topics = present.Topics.ToDictionary(topic => topic.Name);
+        foreach (var topic in wanted.Topics)
+        {
+            if (topics.TryGetValue(topic.Name, out var existing))
+            {
+                PlanTopic(topic, existing);
+            }
+            else
+            {
+                PlanNewTopic(topic);
+            }
+        }
+
+        PlanQuotas(present.Quotas);
+
+        // ACLs come last, because they may take away the rights that the other steps need.
+        PlanAcls(present.Acls);
+    }
+
+    public List<TeamStep> Steps { get; } = [];
+
+    /// <summary>What pruning would remove, and was not asked to.</summary>
+    public List<TeamChange> Kept { get; } = [];
+
+    /// <summary>Differences that no request can remove.</summary>
+    public List<string> Problems { get; } = [];
+
+    /// <summary>A throttle belongs to the reassignment that has set it, so it is neither exported nor pruned.</summary>
+    public static bool IsThrottle(string key) => key.Contains(".replication.throttled.", StringComparison.Ordinal);
+
+    /// <summary>Brokers show a value in their own spelling, such as 0.5 for 0.50, and true for TRUE.</summary>
+    public static bool AreSame(string one, string other)
+    {
+        return ItemsOf(one).SequenceEqual(ItemsOf(other));
+
+        static IEnumerable<object> ItemsOf(string text) =>
+            text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+                .Select(object (item) =>
+                    bool.TryParse(item, out var flag) ? flag
+                    : decimal.TryParse(item, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? number
+                    : item)
+                .Distinct();
+    }
+
+    private static TeamChange ChangeOf(string action, AclBinding acl) => new(
+        action,
+        "acl",
+        acl.Principal,
+        $"{acl.Permission} {acl.Operation} on {acl.ResourceType} "
+        + (acl.PatternType == AclPatternType.Prefixed ? $"prefix {acl.ResourceName}" : acl.ResourceName)
+        + (acl.Host == AclBinding.Wildcard ? "" : $" from {acl.Host}"));
+
+    private void PlanNewTopic(TeamTopic topic)
+    {
+        var created = new NewTopic(topic.Name, topic.Partitions ?? -1, (short)(topic.ReplicationFactor ?? -1))
+        {
+            Configs = topic.Configs,
+        };
+        (string Key, string? Value)[] settings =
+        [
+            ("partitions", topic.Partitions?.ToString(CultureInfo.InvariantCulture)),
+            ("replicationFactor", topic.ReplicationFactor?.ToString(CultureInfo.InvariantCulture)),
+            .. topic.Configs.Select(config => (config.Key, (string?)config.Value)),
+        ];
+        Steps.Add(new(
+            [
+                new(TeamChange.Add, "topic", topic.Name, null),
+                .. settings.Where(one => one.Value is not null)
+                    .Select(one => TeamChange.Of("topic", topic.Name, one.Key, null, one.Value)),
+            ],
+            (admin, validateOnly, token) => admin.CreateTopicAsync(created, validateOnly, token)));
+    }
+
+    private void PlanTopic(TeamTopic topic, TeamTopic existing)
+    {
+        if (topic.ReplicationFactor is { } factor && factor != existing.ReplicationFactor)
+        {
+            var advice = factor > existing.ReplicationFactor
+                ? $"'fastlog topic replicate {topic.Name} --replication-factor {factor}'"
+                : "'fastlog cluster reassign'";
+            Problems.Add(
+                $"topic {topic.Name} has the replication factor {existing.ReplicationFactor}, not {factor}. A file "
+                + $"does not move replicas: use {advice}, or correct the file");
+        }
+
+        if (topic.Partitions < existing.Partitions)
+        {
+            Problems.Add(
+                $"topic {topic.Name} has {existing.Partitions} partitions, not {topic.Partitions}. Partitions cannot "
+                + "be removed: correct the file");
+        }
+        else if (topic.Partitions is { } count && count > existing.Partitions)
+        {
+            Steps.Add(new(
+                [TeamChange.Of("topic", topic.Name, "partitions", $"{existing.Partitions}", $"{count}")],
+                (admin, validateOnly, token) => admin.CreatePartitionsAsync(topic.Name, count, validateOnly, token)));
+        }
+
+        PlanConfigs(ConfigResourceType.Topic, topic.Name, topic.Configs, existing.Configs);
+    }
+
+    private void PlanConfigs(
+        ConfigResourceType type,
+        string name,
+        IReadOnlyDictionary<string, string> wanted,
+        IReadOnlyDictionary<string, string> present)
+    {
+        var (kind, shown) = type == ConfigResourceType.Topic ? ("topic", name) : ("brokers", "all");
+
+        // Controllers set min.insync.replicas by themselves, and removing it would make writes less safe.
+        var extra = present.Where(config => !wanted.ContainsKey(config.Key))
+            .Where(config => !IsThrottle(config.Key) && config.Key != "min.insync.replicas");
+        List<TeamChange> changes =
+        [
+            .. from config in wanted
+               let before = present.GetValueOrDefault(config.Key)
+               where before is null || !AreSame(before, config.Value)
+               select TeamChange.Of(kind, shown, config.Key, before, config.Value),
+            .. Prune(_pruning.Configs, extra.Select(one => TeamChange.Of(kind, shown, one.Key, one.Value, null))),
+        ];
+        var request = changes.ConvertAll(change => new ConfigChange(
+            change.Setting!, change.After is null ? ConfigChangeKind.Delete : ConfigChangeKind.Set, change.After));
+        AddStep(changes, (admin, validateOnly, token) =>
+            admin.IncrementalAlterConfigsAsync(type, name, request, validateOnly, token));
+    }
+
+    private void PlanQuotas(IReadOnlyList<ClientQuota> quotas)
+    {
+        var wanted = _wanted.Quotas.ToDictionary(quota => quota.Entity, quota => quota.Limits);
+        var present = quotas.ToDictionary(quota => quota.Entity, quota => quota.Limits);
+        var users = wanted.Keys.Select(entity => entity.User?.Name).OfType<string>()
+            .Select(user => KafkaPrincipal.User(user).ToString()).Concat(_wanted.Principals).ToHashSet();
+        var owned = present.Keys.Where(
+            entity => entity.User?.Name is { } user && users.Contains(KafkaPrincipal.User(user).ToString()));
+        var none = new Dictionary<string, double>();
+        foreach (var entity in wanted.Keys.Union(owned))
+        {
+            var (after, before) = (wanted.GetValueOrDefault(entity, none), present.GetValueOrDefault(entity, none));
+            List<TeamChange> changes =
+            [
+                .. after.Except(before).Select(limit => Differ(limit.Key)),
+                .. Prune(_pruning.Quotas, before.Keys.Except(after.Keys).Select(Differ)),
+            ];
+            var limits = changes.ToDictionary(change => change.Setting!, change => Find(after, change.Setting!));
+            AddStep(
+                changes,
+                (admin, validateOnly, token) => admin.AlterClientQuotasAsync(entity, limits, validateOnly, token));
+
+            TeamChange Differ(string key) =>
+                TeamChange.Of("quota", TeamFile.NameOf(entity), key, Show(before, key), Show(after, key));
+        }
+
+        static double? Find(IReadOnlyDictionary<string, double> limits, string key) =>
+            limits.TryGetValue(key, out var limit) ? limit : null;
+
+        static string? Show(IReadOnlyDictionary<string, double> limits, string key) =>
+            Find(limits, key)?.ToString(CultureInfo.InvariantCulture);
+    }
+
+    private void PlanAcls(IReadOnlyList<AclBinding> present)
+    {
+        // New ACLs come first, so that a client whose ACL is replaced is never without one. Denials are added first
+        // and removed last, or the ACLs that they override would count for a moment.
+        foreach (var some in _wanted.Acls.Except(present).OrderBy(acl => acl.Permission).Chunk(AclsAtOnceMax))
+        {
+            AddStep(
+                [.. some.Select(acl => ChangeOf(TeamChange.Add, acl))],
+                (admin, validateOnly, token) => validateOnly ? Task.CompletedTask : admin.CreateAclsAsync(some, token));
+        }
+
+        // User:* is no team's own, so a file has a say only on the resources that it opens to everybody.
+        var principals = _wanted.Principals.Where(principal => principal != AclBinding.Everyone).ToHashSet();
+        var scopes = _wanted.Acls.Select(ScopeOf).ToHashSet();
+        foreach (var acl in present.Except(_wanted.Acls)
+            .Where(acl => principals.Contains(acl.Principal) || scopes.Contains(ScopeOf(acl)))
+            .OrderByDescending(acl => acl.Permission))
+        {
+            AddStep(
+                Prune(_pruning.Acls, [ChangeOf(TeamChange.Remove, acl)]),
+                (admin, validateOnly, token) =>
+                    validateOnly ? Task.CompletedTask : admin.DeleteAclsAsync(AclFilter.Exactly(acl), token));
+        }
+
+        static (string, AclResourceType, AclPatternType, string) ScopeOf(AclBinding acl) =>
+            (acl.Principal, acl.ResourceType, acl.PatternType, acl.ResourceName);
+    }
+
+    private List<TeamChange> Prune(bool isAsked, IEnumerable<TeamChange> removals)
+    {
+        Kept.AddRange(isAsked ? [] : removals);
+        return isAsked ? [.. removals] : [];
+    }
+
+    private void AddStep(List<TeamChange> changes, Func<AdminClient, bool, CancellationToken, Task> sendAsync)
+    {
+        if (changes.Count > 0)
+        {
+            Steps.Add(new(changes, sendAsync));
+        }
+    }
+}

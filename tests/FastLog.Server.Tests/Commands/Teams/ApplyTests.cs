@@ -1,0 +1,103 @@
+using FastLog.Client;
+using FastLog.Operations.Teams;
+using FastLog.Security.Authorization;
+
+namespace FastLog.Server.Tests.Commands.Teams;
+
+public sealed class ApplyTests
+{
+    private const string Team = """
+        topics:
+          - name: pay.orders
+            partitions: 2
+            replicationFactor: 1
+            configs:
+              cleanup.policy: compact, delete
+              min.cleanable.dirty.ratio: 0.250
+        brokerConfigs:
+          log.retention.ms: 86400000
+        acls:
+          - { principal: bob, resource: topic, name: pay., pattern: prefixed, operations: [Read, Write] }
+        quotas:
+          - { user: bob, limits: { producer_byte_rate: 1048576 } }
+        """;
+
+    [Fact]
+    public async Task A_team_is_set_up_changed_and_pruned_and_a_second_run_changes_nothing()
+    {
+        await using var broker = await SecuredBroker.StartAsync();
+        await using var root = new AdminClient(broker.OptionsOf("root"));
+
+        var preview = await ApplyAsync(root, Team, execute: false);
+        Assert.True(preview is { Changes.Count: 9, Problems: [], Executed: false });
+        Assert.Empty(await root.ListTopicsAsync());
+        Assert.Equal(preview.Changes, (await ApplyAsync(root, Team)).Changes);
+        Assert.True(await ApplyAsync(root, Team, new(true, true, true)) is { Changes: [], Problems: [] });
+        var export = await TeamExport.ReadAsync(root, [], [], Wait.Timeout());
+        var exported = export.File.ToYaml();
+        Assert.True(await ApplyAsync(root, exported, new(true, true, true)) is { Changes: [], Problems: [] });
+        Assert.Empty(new TeamPlan(TeamFile.Parse(Team), export.File, new()).Steps);
+
+        const string Smaller = """
+            topics: [{ name: pay.orders, partitions: 3, configs: { cleanup.policy: compact } }]
+            acls: [{ principal: bob, resource: topic, name: pay., pattern: prefixed, operations: Read }]
+            """;
+        Assert.True(await ApplyAsync(root, Smaller) is { Changes.Count: 2, Kept.Count: 2, Problems: [] });
+        Assert.True(await ApplyAsync(root, Smaller, new(true, true, true)) is { Changes.Count: 3, Problems: [] });
+        Assert.Equal(
+            """
+            topics:
+              - name: pay.orders
+                partitions: 3
+                replicationFactor: 1
+                configs:
+                  cleanup.policy: compact
+            acls:
+              - principal: "User:bob"
+                resource: topic
+                name: pay.
+                pattern: prefixed
+                operations:
+                  - Read
+
+            """,
+            (await TeamExport.ReadAsync(root, ["pay."], ["bob"], Wait.Timeout())).File.ToYaml());
+    }
+
+    [Fact]
+    public async Task One_refusal_stops_all_changes_and_a_user_gets_only_what_its_ACLs_allow()
+    {
+        await using var broker = await SecuredBroker.StartAsync();
+        await using var root = new AdminClient(broker.OptionsOf("root"));
+        await using var bob = new AdminClient(broker.OptionsOf("bob"));
+        await root.CreateTopicAsync(new("secret", 2));
+        await root.CreateAclsAsync([SecuredBroker.Allow("bob", AclOperation.All, "own")]);
+
+        await RefuseAsync(root, "topics: [{name: own}, {name: b, configs: {retention.ms: soon}}]", "retention.ms");
+        await RefuseAsync(root, "topics: [{name: own}, {name: secret, partitions: 1}]", "cannot be removed");
+        await RefuseAsync(root, "topics: [{name: own}, {name: secret, replicationFactor: 3}]", "topic replicate");
+        await RefuseAsync(root, "brokerConfigs: {ssl.key.password: x}", "is a secret");
+        await RefuseAsync(bob, "topics: [{name: own}, {name: secret}]", "topic secret");
+        const string Grant = "topics: [{name: own}]\nacls: [{principal: bob, resource: cluster, operations: All}]";
+        await RefuseAsync(bob, Grant, "do not let you read the ACLs");
+        Assert.True(await ApplyAsync(bob, "topics: [{name: own}]") is { Executed: true, Problems: [] });
+        var export = await TeamExport.ReadAsync(bob, [], [], Wait.Timeout());
+        Assert.Equal("topics:\n  - name: own\n    partitions: 1\n    replicationFactor: 1\n", export.File.ToYaml());
+        Assert.Equal(3, export.Omissions.Count);
+
+        await ApplyAsync(root, "acls: [{principal: bob, resource: cluster, operations: Describe}]");
+        Assert.Contains("Alter", Assert.Single((await ApplyAsync(bob, Grant)).Problems), StringComparison.Ordinal);
+
+        async Task RefuseAsync(AdminClient admin, string text, string problem)
+        {
+            var result = await ApplyAsync(admin, text);
+            Assert.Contains(problem, Assert.Single(result.Problems), StringComparison.Ordinal);
+            Assert.False(result.Executed);
+            Assert.Equal(["secret"], (await root.ListTopicsAsync()).Select(topic => topic.Name));
+        }
+    }
+
+    private static Task<TeamApply> ApplyAsync(
+        AdminClient admin, string text, Pruning? pruning = null, bool execute = true) =>
+        TeamApply.RunAsync(admin, TeamFile.Parse(text), pruning ?? new(), execute, Wait.Timeout());
+}

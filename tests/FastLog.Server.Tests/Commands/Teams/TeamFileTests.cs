@@ -1,0 +1,120 @@
+using FastLog.Operations.Teams;
+using FastLog.Security.Authorization;
+using FastLog.Security.Quotas;
+
+namespace FastLog.Server.Tests.Commands.Teams;
+
+public sealed class TeamFileTests
+{
+    [Theory]
+    [InlineData("", "the file is empty")]
+    [InlineData("topics:\n  - name: a\n    partition: 3", "line 3: unknown field 'partition' (expected name, partit")]
+    [InlineData("topics:\n  - name: a\ntopics: []", "line 3: 'topics' is given twice")]
+    [InlineData("topics:\n  - name: a\n  - name: a", "line 3: topic a is given twice")]
+    [InlineData("topics:\n  - partitions: 1", "line 2: the field 'name' is missing")]
+    [InlineData("topics:\n  - name: a\n    partitions: 1.5", "line 3: '1.5' is not a whole number")]
+    [InlineData("topics:\n  - name: a\n    configs:\n      retention.ms:", "line 4: the value is missing")]
+    [InlineData("topics:\n  - name: __consumer_offsets", "line 2: topic __consumer_offsets is internal")]
+    [InlineData("topics:\n  name: a", "line 2: expected a list")]
+    [InlineData("topics:\n\t- name: a", "lines 1 to 2: invalid YAML")]
+    [InlineData("topics: [", "line")]
+    [InlineData("topics: []\n---\nacls: []", "line 3: a second document")]
+    [InlineData("topics: []\n\0acls: []", "line 2: a NUL character")]
+    [InlineData("topics: !include other.yaml", "line 1: tags are not supported")]
+    [InlineData("topics: &self [*self]", "line 1: the alias '*self' has no anchor")]
+    [InlineData("acls: [{principal: a, resource: topic, name: t, operations: 'Read,Write'}]", "line 1: 'Read,Write'")]
+    [InlineData("acls: [{principal: a, resource: any, name: t, operations: Read}]", "line 1: 'any' is not one of")]
+    [InlineData("acls: [{principal: a, resource: topic, name: t, operations: }]", "line 1: the value is missing")]
+    [InlineData("quotas:\n  - user: a\n    limits:\n      byte_rate: 1", "line 4: Invalid configuration key byte_rate")]
+    [InlineData("quotas:\n  - limits: {}", "line 2: a quota needs a user")]
+    public void A_mistake_is_named_with_its_line(string text, string message) => Assert.StartsWith(
+        message, Assert.Throws<FormatException>(() => TeamFile.Parse(text)).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public void Nesting_and_aliases_have_bounds()
+    {
+        var doubling = string.Concat(Enumerable.Range(1, 60).Select(n => $"a{n}: &a{n} [*a{n - 1}, *a{n - 1}]\n"));
+
+        Assert.Contains("too many", Fault($"a0: &a0 x\n{doubling}"), StringComparison.Ordinal);
+        Assert.Contains("too deeply", Fault(new string('[', 2_000) + new string(']', 2_000)), StringComparison.Ordinal);
+
+        static string Fault(string text) => Assert.Throws<FormatException>(() => TeamFile.Parse(text)).Message;
+    }
+
+    [Fact]
+    public void Names_stay_as_typed_and_what_is_written_is_read_back()
+    {
+        var file = TeamFile.Parse("""
+            topics:
+              - name: no
+                configs: &usual { cleanup.policy: [compact, delete], retention.ms: 1 }
+              - name: 010
+                configs: { <<: *usual, retention.ms: 2, compression.type: "" }
+            acls:
+              - { principal: "User:CN=a, O=\"é\"", resource: TRANSACTIONAL_ID, name: "null", operations: write }
+              - { principal: a, resource: cluster, operations: [describe_configs], host: "::1", permission: deny }
+            quotas:
+              - { defaultUser: true, clientId: <default>, limits: { request_percentage: 12.5 } }
+            """.ReplaceLineEndings("\r\n"));
+
+        Assert.Equal(["no", "010"], file.Topics.Select(topic => topic.Name));
+        Assert.Equal(["2", "", "compact,delete"], file.Topics[1].Configs.Values);
+        Assert.Equal(
+            new(
+                AclResourceType.Cluster, "kafka-cluster", AclPatternType.Literal, "User:a", "::1",
+                AclOperation.DescribeConfigs, AclPermissionType.Deny),
+            file.Acls[1]);
+        Assert.Equal(new(QuotaName.Default, new QuotaName("<default>")), file.Quotas[0].Entity);
+        foreach (var text in new[] { file.ToYaml(), file.ToDocument().ToString() })
+        {
+            var read = TeamFile.Parse(text);
+            Assert.Empty(new TeamPlan(read, file, new(true, true, true)).Steps);
+            Assert.Empty(new TeamPlan(file, read, new(true, true, true)).Steps);
+        }
+    }
+
+    [Theory]
+    [InlineData("0.50", "0.5", true)]
+    [InlineData("TRUE", "true", true)]
+    [InlineData("compact, delete", "compact,delete", true)]
+    [InlineData("9223372036854775807", "9223372036854775806", false)]
+    [InlineData("zone-a", "Zone-A", false)]
+    public void A_value_equals_the_brokers_spelling_of_it(string typed, string shown, bool areSame) =>
+        Assert.Equal(areSame, TeamPlan.AreSame(typed, shown));
+
+    [Fact]
+    public void Pruning_spares_other_teams_throttles_and_the_minimum_of_replicas()
+    {
+        var present = TeamFile.Parse("""
+            topics:
+              - name: a
+                configs: { retention.ms: 1, min.insync.replicas: 2, leader.replication.throttled.replicas: "*" }
+              - { name: b, configs: { retention.ms: 1 } }
+            acls:
+              - { principal: a, resource: topic, name: x, operations: Read }
+              - { principal: b, resource: topic, name: a, operations: Read }
+              - { principal: "*", resource: topic, name: a, operations: [Read, Write] }
+              - { principal: "*", resource: topic, name: b, operations: Read }
+            quotas:
+              - { user: a, clientId: c, limits: { request_percentage: 1 } }
+              - { user: b, limits: { request_percentage: 1 } }
+              - { defaultUser: true, limits: { request_percentage: 1 } }
+            """);
+        var wanted = TeamFile.Parse("""
+            topics: [{ name: a }]
+            acls: [{ principal: a, operations: [] }, { principal: "*", resource: topic, name: a, operations: Read }]
+            """);
+
+        var removals = new TeamPlan(wanted, present, new(true, true, true)).Steps.SelectMany(step => step.Changes);
+        var unasked = new TeamPlan(wanted, present, new());
+
+        Assert.Equal(
+            [
+                "remove a retention.ms", "remove user a, client-id c request_percentage",
+                "remove User:a Allow Read on Topic x", "remove User:* Allow Write on Topic a",
+            ],
+            removals.Select(change => $"{change.Action} {change.Name} {change.Setting}"));
+        Assert.Empty(unasked.Steps);
+        Assert.Equal(removals, unasked.Kept);
+    }
+}
