@@ -14,7 +14,10 @@ const example = "topics:\n  - name: orders\n    partitions: 6\n    configs:\n   
 
 export const Files = () => (
   <>
-    <Heading title="Files" about="Keep topics, configs, ACLs and quotas in a YAML file, and make the cluster match it." />
+    <Heading
+      title="Files"
+      about="Keep topics, configs, ACLs and quotas in a YAML file, and make the cluster match it."
+    />
     <Tabs tabs={{ ...(!useContext(SessionContext).readOnly && { Apply: <Apply /> }), Export: <Export /> }} />
   </>
 );

@@ -43,10 +43,7 @@ const figures = [
 const figuresAndTimes = [...figures, ago("Last write", "lastWrittenMs"), ago("Last read", "lastReadMs")];
 
 const columns: Record<string, Column<Row>[]> = {
-  Topic: [
-    ["Topic", ({ topic }) => <a href={here({ topic, tab: "clients" })}>{topic}</a>, "wrap"],
-    ...figuresAndTimes,
-  ],
+  Topic: [["Topic", ({ topic }) => <a href={here({ topic, tab: "clients" })}>{topic}</a>, "wrap"], ...figuresAndTimes],
   Partition: [
     ["Partition", (row) => `${row.topic}-${row.partition}`, "wrap"],
     ...figures,
@@ -75,7 +72,11 @@ export function Top() {
     <>
       <Heading title="Top" about={only ? `The present load of ${only}.` : "Who causes the load now, on all brokers."}>
         {only && <a href={link("top")}>Show all</a>}
-        <Filter name="sort" label="Order" options={{ "": "By bytes", Records: "By records", Requests: "By requests" }} />
+        <Filter
+          name="sort"
+          label="Order"
+          options={{ "": "By bytes", Records: "By records", Requests: "By requests" }}
+        />
         <Filter name="seconds" label="Time" options={{ "": "Last 10 seconds", 60: "Last minute" }} />
       </Heading>
       <Tabs
