@@ -62,8 +62,12 @@ internal sealed class YamlValue
         }
         catch (YamlException e)
         {
-            var lines = e.End.Line > e.Start.Line ? $"lines {e.Start.Line} to {e.End.Line}" : $"line {e.Start.Line}";
-            throw new FormatException($"{lines}: invalid YAML: {Quoted.Plain(e.Message, 200)}", e);
+            // The parser reports a tab where the surrounding mapping begins.
+            var tab = Array.FindIndex(text.Split('\n'), line => line.TrimStart(' ').StartsWith('\t'));
+            var problem = tab >= 0 && e.Message.Contains(" tab ", StringComparison.Ordinal)
+                ? $"line {tab + 1}: YAML is indented with spaces, not tabs"
+                : $"line {e.Start.Line}: invalid YAML: {Quoted.Plain(e.Message, 200)}";
+            throw new FormatException(problem, e);
         }
         catch (Exception e) when (e is InvalidOperationException or ArgumentException)
         {

@@ -45,6 +45,9 @@ test("people log in, and see and do what their ACLs allow", async ({ page, user 
   await user.click("Topics");
   await expect(user.rows("topics")).toHaveCount(2);
   expect((await page.request.get(`${broker.url}api/v1/traffic`)).status()).toBe(200);
+  await page.goto(`${broker.url}#/cluster?id=1&tab=clients`);
+  await expect(user.rows("clients").filter({ hasText: "User:admin" })).toHaveText([/SCRAM-SHA-512, TLSv1.3.*B\/s/]);
+  await user.inspect("logins-of-clients");
 
   for (const Subject of ["orders-value", "salaries-value"]) {
     await user.click("Schemas");

@@ -16,7 +16,7 @@ public sealed class TeamFileTests
     [InlineData("topics:\n  - name: a\n    configs:\n      retention.ms:", "line 4: the value is missing")]
     [InlineData("topics:\n  - name: __consumer_offsets", "line 2: topic __consumer_offsets is internal")]
     [InlineData("topics:\n  name: a", "line 2: expected a list")]
-    [InlineData("topics:\n\t- name: a", "lines 1 to 2: invalid YAML")]
+    [InlineData("topics:\n\t- name: a", "line 2: YAML is indented with spaces")]
     [InlineData("topics: [", "line")]
     [InlineData("topics: []\n---\nacls: []", "line 3: a second document")]
     [InlineData("topics: []\n\0acls: []", "line 2: a NUL character")]
