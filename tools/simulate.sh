@@ -7,8 +7,8 @@
 #   ./tools/simulate.sh [PROFILE] [COUNT [SEED]]   COUNT seeds from SEED on; by default 100000 new ones of quorum
 #   ./tools/simulate.sh [PROFILE] 1 SEED           one seed with all its events
 #
-# The profiles are mixed, brokers, order, disks, healing, zones, rot, tiered, disasters, mirror, standby, transactions
-# and quorum.
+# The profiles are mixed, brokers, order, undelete, disks, healing, zones, rot, tiered, disasters, mirror, standby,
+# transactions and quorum.
 # tests/FastLog.Simulation/README.md describes them.
 set -euo pipefail
 cd "$(dirname "$0")/.."

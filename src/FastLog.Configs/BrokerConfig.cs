@@ -77,6 +77,9 @@ public sealed partial record BrokerConfig
     /// <summary><c>delete.topic.enable</c>.</summary>
     public required bool IsDeleteTopicEnabled { get; init; }
 
+    /// <summary><c>delete.topic.retention.ms</c>: how long a deleted topic can be restored.</summary>
+    public required long DeletedTopicRetentionMs { get; init; }
+
     /// <summary><c>socket.request.max.bytes</c>: a connection that announces a larger request is closed.</summary>
     public required int SocketRequestBytesMax { get; init; }
 

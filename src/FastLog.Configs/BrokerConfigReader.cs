@@ -98,6 +98,7 @@ internal sealed partial class BrokerConfigReader
             DefaultReplicationFactor = (short)Int("default.replication.factor"),
             IsAutoCreateTopicsEnabled = Flag("auto.create.topics.enable"),
             IsDeleteTopicEnabled = Flag("delete.topic.enable"),
+            DeletedTopicRetentionMs = Long("delete.topic.retention.ms"),
             SocketRequestBytesMax = Int("socket.request.max.bytes"),
             SocketSendBufferBytes = Int("socket.send.buffer.bytes"),
             SocketReceiveBufferBytes = Int("socket.receive.buffer.bytes"),

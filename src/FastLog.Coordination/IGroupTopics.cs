@@ -19,6 +19,17 @@ public interface IGroupTopics
     /// <param name="id">Id of a topic.</param>
     GroupTopic? Find(Guid id);
 
+    /// <summary>Whether <see cref="IsKept"/> holds for any topic.</summary>
+    bool HasDeleted => false;
+
+    /// <summary>Whether a topic is deleted and can be restored, or has been. Its groups' positions are kept.</summary>
+    /// <param name="id">The id that it had.</param>
+    bool IsKept(Guid id) => false;
+
+    /// <summary>The topic that a deleted one has been restored as, or null.</summary>
+    /// <param name="id">The id that it had.</param>
+    GroupTopic? FindHeir(Guid id) => null;
+
     /// <summary>Kafka's hash of one of these topics. By default its replicas have no racks.</summary>
     /// <param name="topic">The topic.</param>
     long HashOf(GroupTopic topic) => MetadataHash.OfTopic(topic, _ => []);

@@ -24,6 +24,7 @@ internal static class NodeProperties
     private static readonly string[] ForTests =
     [
         "group.initial.rebalance.delay.ms=0",
+        "delete.topic.retention.ms=0",
         "offsets.topic.num.partitions=3",
         "transaction.state.log.num.partitions=3",
         "share.coordinator.state.topic.num.partitions=3",

@@ -28,6 +28,7 @@ public sealed class ConfigDefinitionTests
             "auto.balance.plan",
             "auto.balance.throttle.bytes.per.second",
             "cluster.id",
+            "delete.topic.retention.ms",
             "fastlog.allow.unusable.configs",
             "fastlog.client.racks",
             "fastlog.leaders.preference",
@@ -108,7 +109,7 @@ public sealed class ConfigDefinitionTests
         Assert.Equal(374, BrokerConfigDefinitions.All.Count - own.Length);
         var ofConfluent = TopicConfigDefinitions.All.Where(key => key.Name.StartsWith("confluent.")).ToList();
         Assert.Equal(4, ofConfluent.Count);
-        string[] ownOfTopics = [TieringRules.SnapshotKey, "fastlog.leaders.preference"];
+        string[] ownOfTopics = [TieringRules.SnapshotKey, "fastlog.leaders.preference", "delete.topic.enable"];
         Assert.Equal(
             36, TopicConfigDefinitions.All.Count(key => !ownOfTopics.Contains(key.Name)) - ofConfluent.Count);
         Assert.All(

@@ -20,6 +20,7 @@ internal sealed record Profile(string Name, Func<int, Action<string>?, string?> 
         new("mixed", MixedHistory.FindFailure),
         new("brokers", static (seed, tell) => BrokerHistory.FindFailure(seed, BrokerMistake.None, tell)),
         new("order", OrderHistory.FindFailure),
+        new("undelete", UndeleteHistory.FindFailure),
         new("disks", static (seed, tell) => DiskHistory.FindFailure(seed, BrokerMistake.None, tell)),
         new("healing", HealingHistory.FindFailure),
         new("zones", ZoneHistory.FindFailure),

@@ -23,6 +23,7 @@ public sealed class ProfileTests(ITestOutputHelper output)
     [InlineData("mixed", 4, 15)]
     [InlineData("brokers", 12, 50)]
     [InlineData("order", 3, 10)]
+    [InlineData("undelete", 8, 40)]
     [InlineData("disks", 15, 60)]
     [InlineData("healing", 10, 30)]
     [InlineData("zones", 2, 4)]

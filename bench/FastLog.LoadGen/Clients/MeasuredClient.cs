@@ -60,8 +60,8 @@ internal abstract class MeasuredClient : IAsyncDisposable
 
     public virtual async ValueTask DisposeAsync()
     {
-        await _admin!.DeleteTopicAsync(ReadTopic);
-        await _admin.DeleteTopicAsync(WrittenTopic);
+        await _admin!.PurgeTopicAsync(ReadTopic);
+        await _admin.PurgeTopicAsync(WrittenTopic);
         await _admin.DisposeAsync();
     }
 

@@ -89,7 +89,7 @@ internal static class Mirroring
                 await AlterAsync(new(MirrorAction.AddTopics) { Topics = [new(new(Stand.History, 1))] });
                 await UntilLevelAsync(copy);
             });
-            await copy.Admin.DeleteTopicAsync(Stand.History, trial.Cancellation);
+            await copy.Admin.PurgeTopicAsync(Stand.History, trial.Cancellation);
             await AlterAsync(new(MirrorAction.Delete));
             return rate;
         }

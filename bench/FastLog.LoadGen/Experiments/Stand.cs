@@ -70,7 +70,7 @@ internal class Stand : ServerNodes
     {
         var topic = $"{LoadPrefix}{Guid.NewGuid():N}";
         var result = await RunAsync(topic, load);
-        await Admin.DeleteTopicAsync(topic, Cancellation);
+        await Admin.PurgeTopicAsync(topic, Cancellation);
         await UntilAsync(
             "the topic's files are gone",
             () => Task.FromResult(!Directory.EnumerateDirectories(LogFolder, $"{topic}*").Any()),

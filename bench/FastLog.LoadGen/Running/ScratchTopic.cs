@@ -30,7 +30,7 @@ internal sealed class ScratchTopic(LoadOrder order, Workbench bench) : IAsyncDis
         await using var admin = order.Target.NewAdmin();
         try
         {
-            await admin.DeleteTopicAsync(Name, limit.Token);
+            await admin.PurgeTopicAsync(Name, limit.Token);
             await bench.Deleted.WaitAsync(order.Target, Name, bench.Cancellation);
         }
         catch (Exception e) when (e is KafkaException or OperationCanceledException)

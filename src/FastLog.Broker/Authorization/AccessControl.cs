@@ -45,7 +45,12 @@ internal static class RequestAccess
     public static ErrorCode Check(this in RequestContext context, AclResourceType type, string name) =>
         context.Access is { } access ? access.Check(context, type, name, isAsked: true) : ErrorCode.None;
 
-    /// <summary>The same for the cluster.</summary>
+    /// <summary>Whether the sender has a right that the request needs beside the declared one.</summary>
+    public static bool Has(this in RequestContext context, Right right, string name) =>
+        context.Access?.Authorizer.Has(context.Requester, right, name, (ApiKey)context.Header.ApiKey, isAsked: true)
+        ?? true;
+
+    /// <summary>The same as <see cref="Check"/> for the cluster.</summary>
     public static ErrorCode CheckCluster(this in RequestContext context) =>
         context.Check(AclResourceType.Cluster, AclBinding.ClusterName);
 

@@ -22,7 +22,7 @@ public sealed class CoordinatorHost : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _gate = new();
-    private readonly List<(string Topic, Action<List<TopicImage>> Follow)> _hosted = [];
+    private readonly List<(string Topic, Action<MetadataDelta?> Follow)> _hosted = [];
     private readonly IBrokerNode _node;
     private readonly BackgroundWork _background;
     private readonly ILogger _logger;
@@ -41,11 +41,14 @@ public sealed class CoordinatorHost : IAsyncDisposable
         Groups = GroupSetup.Create(ContextOf<GroupCoordinator>(), config);
         Transactions = new(ContextOf<TransactionCoordinator>(), config.Transactions, Groups, producerIds);
         Shares = new(ContextOf<ShareService>(), config.Shares, Groups);
-        Host(InternalTopics.ConsumerOffsets, Groups.Shards, config.OffsetsLoadBufferBytes, deleted =>
-            Groups.DeleteTopics(deleted.Select(topic => topic.Name).ToHashSet(StringComparer.Ordinal)));
+        Host(InternalTopics.ConsumerOffsets, Groups.Shards, config.OffsetsLoadBufferBytes, delta =>
+        {
+            var ids = delta.RemovedTopics.ToDictionary(topic => topic.Name, topic => topic.Id, StringComparer.Ordinal);
+            Groups.DeleteTopics(ids.Keys.ToHashSet(StringComparer.Ordinal), ids);
+        });
         Host(InternalTopics.TransactionState, Transactions.Coordinator.Shards, config.Transactions.LoadBufferBytes);
-        Host(InternalTopics.ShareGroupState, Shares.Shards, config.Shares.LoadBufferBytes, deleted =>
-            Shares.DeleteTopics(deleted.Select(topic => topic.Id).ToHashSet()));
+        Host(InternalTopics.ShareGroupState, Shares.Shards, config.Shares.LoadBufferBytes, delta =>
+            Shares.DeleteTopics(delta.ErasedTopicIds.ToHashSet()));
         _hosted.Add((InternalTopics.ShareGroupState, _ => Shares.FollowShareVersion()));
         node.Metadata.Published += Follow;
         node.Replicas.Retried += Follow;
@@ -101,12 +104,12 @@ public sealed class CoordinatorHost : IAsyncDisposable
     }
 
     private void Host<TShard>(
-        string topic, ShardTable<TShard> shards, int readBytesMax, Action<List<TopicImage>>? forget = null)
+        string topic, ShardTable<TShard> shards, int readBytesMax, Action<MetadataDelta>? forget = null)
         where TShard : class, IShard
     {
         _hosted.Add((topic, FollowTopic));
 
-        void FollowTopic(List<TopicImage> deleted)
+        void FollowTopic(MetadataDelta? deleted)
         {
             var known = shards.Runners.Select(runner => (PartitionCoordinatorLog)runner.Log).ToList();
             var logs = new ICoordinatorLog?[_node.Image.FindTopic(topic)?.PartitionsCount ?? 0];
@@ -120,7 +123,7 @@ public sealed class CoordinatorHost : IAsyncDisposable
             }
 
             shards.Follow(logs);
-            if (deleted.Count > 0 && logs.Length > 0)
+            if (deleted is not null && logs.Length > 0)
             {
                 forget?.Invoke(deleted);
             }
@@ -129,17 +132,18 @@ public sealed class CoordinatorHost : IAsyncDisposable
 
     private void Follow(MetadataDelta delta)
     {
-        var deleted = delta.RemovedTopics.ToList();
-        if (deleted.Count > 0 || ShareService.IsConcernedBy(delta)
+        var deleted = delta.RemovedTopics.Any() || delta.ErasedTopicIds.Any() || delta.HasRestoredTopics ? delta : null;
+        if (deleted is not null || ShareService.IsConcernedBy(delta)
             || delta.TouchedTopicIds.Any(id => delta.After.FindTopic(id) is { IsInternal: true }))
         {
-            Follow(deleted);
+            FollowInTurn(deleted);
         }
     }
 
-    private void Follow() => Follow(deleted: []);
+    private void Follow() => FollowInTurn(deleted: null);
 
-    private void Follow(List<TopicImage> deleted)
+    // With the change that has deleted, purged or restored topics, if this is one.
+    private void FollowInTurn(MetadataDelta? deleted)
     {
         lock (_gate)
         {
@@ -152,7 +156,7 @@ public sealed class CoordinatorHost : IAsyncDisposable
         }
     }
 
-    private async Task FollowAsync(Task before, List<TopicImage> deleted, TaskCompletionSource done)
+    private async Task FollowAsync(Task before, MetadataDelta? deleted, TaskCompletionSource done)
     {
         await before.ConfigureAwait(false);
         foreach (var (topic, follow) in _hosted)

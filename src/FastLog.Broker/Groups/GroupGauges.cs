@@ -97,7 +97,7 @@ internal sealed class GroupGauges(
     /// <summary>Tells group, topic, partition and committed offset.</summary>
     public void ForEachOffset(Action<string, string, int, long> take) => coordinator.LookAtEachGroup((shard, group) =>
     {
-        foreach (var (topic, partitions) in shard.Offsets.Find(group)?.Topics.AsEnumerable() ?? [])
+        foreach (var (topic, partitions) in shard.Offsets.Find(group)?.ShownTopics ?? [])
         {
             foreach (var (partition, offset) in partitions)
             {

@@ -33,6 +33,13 @@ internal sealed class ImageTopics(MetadataImage image, bool followersServe = fal
 
     public GroupTopic? Find(Guid id) => Image.FindTopic(id) is { } topic ? From(topic) : null;
 
+    bool IGroupTopics.HasDeleted => !Image.Deletions.IsEmpty;
+
+    bool IGroupTopics.IsKept(Guid id) => Image.Deletions.Find(id) is not null;
+
+    GroupTopic? IGroupTopics.FindHeir(Guid id) =>
+        Image.Deletions.LatestIdOf(id) is var latestId && latestId != id ? Find(latestId) : null;
+
     long IGroupTopics.HashOf(GroupTopic topic) =>
         _hashes.GetOrAdd(topic.Name, _ => MetadataHash.OfTopic(topic, index => RacksOf(topic.Name, index)));
 

@@ -167,7 +167,7 @@ public sealed class LagWatch
         {
             var (members, hasRoom) = (shard.Groups.Find(group), _offsets.Count < UnreadRecords.PositionsMax);
             var isWanted = members?.FindWantedTopics();
-            foreach (var (topic, ofTopic) in shard.Offsets.Find(group)?.Topics.AsEnumerable() ?? [])
+            foreach (var (topic, ofTopic) in shard.Offsets.Find(group)?.ShownTopics ?? [])
             {
                 var isAbandoned = isWanted is null || !isWanted(topic);
                 foreach (var (index, committed) in ofTopic)

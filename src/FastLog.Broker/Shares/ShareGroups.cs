@@ -69,10 +69,12 @@ public sealed class ShareGroups(CoordinatorContext context, GroupCoordinator gro
         return answer;
     }
 
-    /// <summary>Deletes, in the background, the state that any group has for topics that are gone.</summary>
+    /// <summary>Deletes, in the background, the state that any group has for topics that are gone, and hands
+    /// that of restored topics on.</summary>
     public void DeleteTopics(IReadOnlySet<Guid> topicIds) => groups.Shards.RunForAll((shard, turn, groupId) =>
     {
-        if (shard.ShareProtocol.MarkDeleting(turn, groupId, topicIds.Contains))
+        if (shard.ShareProtocol.MarkDeleting(turn, groupId, topicIds.Contains)
+            || shard.ShareProtocol.FollowRestores(turn, groupId))
         {
             turn.Answer(_ => NodeEnvironment.Current.Run(() => ReconcileAsync(groupId)), new ShardAnswer());
         }
@@ -124,6 +126,11 @@ public sealed class ShareGroups(CoordinatorContext context, GroupCoordinator gro
                 protocol.Complete(turn, groupId, pending);
                 return new();
             }).ConfigureAwait(false);
+            if (pending.Any(topic => context.Node.Image.Deletions.Before(topic.Id).Any()))
+            {
+                DeleteTopics(new HashSet<Guid>());
+            }
+
             return answer.Error;
         }
         finally
@@ -146,6 +153,29 @@ public sealed class ShareGroups(CoordinatorContext context, GroupCoordinator gro
             .Select(index => StepAsync(new(groupId, topic.Id, index), topic));
     }
 
+    /// <summary>Gives a restored topic's partition the state that it had; null if it had none.</summary>
+    private async Task<ShareStateAnswer?> TakeOverAsync(SharePartitionKey key, int stateEpoch)
+    {
+        foreach (var deletion in context.Node.Image.Deletions.Before(key.TopicId))
+        {
+            // The highest epoch fences a leader that has yet to hear of the deletion.
+            var old = await store.ReadAsync(key with { TopicId = deletion.Id }, int.MaxValue).ConfigureAwait(false);
+            if (old.Error is not (ErrorCode.None or ErrorCode.InvalidRequest))
+            {
+                return old;
+            }
+
+            if (old.State.StartOffset != ShareState.NoOffset)
+            {
+                var made = await store.InitializeAsync(key, stateEpoch, old.State.StartOffset).ConfigureAwait(false);
+                var state = old.State with { StateEpoch = stateEpoch, LeaderEpoch = 0 };
+                return made.Error == ErrorCode.None ? await store.WriteAsync(key, state).ConfigureAwait(false) : made;
+            }
+        }
+
+        return null;
+    }
+
     private async Task<ErrorCode> StepAsync(SharePartitionKey key, ShareTopic topic)
     {
         // A pending partition keeps an offset that it has: Kafka initializes single partitions when they are reset.
@@ -155,7 +185,8 @@ public sealed class ShareGroups(CoordinatorContext context, GroupCoordinator gro
         {
             // Partitions that are added to a topic start at their beginning: "latest" would skip their first records.
             var startOffset = topic.InitializedCount > 0 ? 0 : ShareState.NoOffset;
-            answer = await store.InitializeAsync(key, topic.StateEpoch, startOffset).ConfigureAwait(false);
+            answer = await TakeOverAsync(key, topic.StateEpoch).ConfigureAwait(false)
+                ?? await store.InitializeAsync(key, topic.StateEpoch, startOffset).ConfigureAwait(false);
         }
 
         return answer.Error switch

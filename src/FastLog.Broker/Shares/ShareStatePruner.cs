@@ -97,7 +97,9 @@ internal sealed class ShareStatePruner(CoordinatorContext context, ShardTable<Sh
             {
                 if (SharePartitionKey.Parse(id) is { } key)
                 {
-                    shard.DeleteIfOrphaned(turn, key, hasTopic: Image.FindTopic(key.TopicId) is not null);
+                    var isWanted = Image.FindTopic(key.TopicId) is not null
+                        || Image.Deletions.Find(key.TopicId) is not null;
+                    shard.DeleteIfOrphaned(turn, key, hasTopic: isWanted);
                 }
             });
         }

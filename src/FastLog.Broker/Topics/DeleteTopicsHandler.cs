@@ -19,6 +19,7 @@ internal sealed class DeleteTopicsHandler(Controller controller)
             : [.. request.TopicNames.Select(name => new TopicReference(name, Guid.Empty))];
         var response = new DeleteTopicsResponse();
         wanted.RemoveAll(topic => IsRefused(context, topic, response));
+        wanted = wanted.ConvertAll(topic => topic with { IsPurged = request.Purges });
         var results = await controller
             .DeleteTopicsAsync(wanted, context.MayChangePartitions, CancellationToken.None)
             .ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using FastLog.Broker.Forwarding;
 using FastLog.Broker.Listeners;
 using FastLog.Broker.Mirrors;
+using FastLog.Broker.Nodes;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using static FastLog.Broker.Authorization.Needs;
@@ -55,5 +56,23 @@ internal static class TopicApis
             active => active.PartitionQuotas.Before(
                 new CreatePartitionsHandler(active.Node.Controller), strictVersionMin: 3),
             first: service => service is ClientService broker ? new MirroredPartitionsHandler(broker) : null),
+
+        Api.OfBrokers(
+            ApiKey.DescribeDeletedTopics,
+            Parts(Topic(Describe), OnCluster(ClusterAction)),
+            broker => new DescribeDeletedTopicsHandler(broker.Node, new(broker.Node, broker.Time))),
+        Api.Forwarded(
+            ApiKey.AlterDeletedTopic,
+            Parts(Topic(Delete, Delete)),
+            active => new AlterDeletedTopicHandler(active.Node.Controller),
+            first: service => service is ClientService broker
+                ? new ForwardingHandler<AlterDeletedTopicRequest, AlterDeletedTopicResponse>(
+                    new RestorePreparation(broker.Node, new(broker.Node, broker.Time), broker.Controller).AskAsync)
+                : null),
+        Api.OfControllers(
+            ApiKey.EndDeletedTransaction,
+            Whole(ClusterAction),
+            controller => new NodeRequestHandler<EndDeletedTransactionRequest, EndDeletedTransactionResponse>(
+                (request, _) => controller.Node.Controller.EndDeletedTransactionAsync(request))),
     ];
 }

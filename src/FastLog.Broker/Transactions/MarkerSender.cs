@@ -114,6 +114,14 @@ public sealed class MarkerSender(
             return true;
         }
 
+        foreach (var owed in DeletedTopicMarkers.Find(image, order, delivery.Remaining))
+        {
+            if (!await TryPayAsync(image, order.Marker, owed, delivery).ConfigureAwait(false))
+            {
+                return delivery.IsFenced;
+            }
+        }
+
         delivery.ForgetMissing(p => image.FindPartition(p.Topic, p.Partition) is not null);
         var asked = delivery.Remaining
             .GroupBy(p => image.LeaderOf(p))
@@ -134,6 +142,22 @@ public sealed class MarkerSender(
         }
 
         return delivery.IsOver;
+    }
+
+    // The report comes last: once it is on record, no coordinator sends these markers again.
+    private async Task<bool> TryPayAsync(
+        MetadataImage image, TransactionMarker marker, DeletedTopicMarkers owed, MarkerDelivery delivery)
+    {
+        var asked = owed.Restored.GroupBy(p => image.LeaderOf(p)).Select(led => AskAsync(led.Key, marker, [.. led]));
+        var answers = (await Task.WhenAll(asked).ConfigureAwait(false)).SelectMany(some => some).ToList();
+        var isPaid = answers.Count(answer => answer.Item2 == ErrorCode.None) == owed.Restored.Count
+            && await owed.TryReportAsync(context).ConfigureAwait(false);
+        foreach (var (partition, error) in answers.Where(answer => isPaid || answer.Item2 != ErrorCode.None))
+        {
+            delivery.OnAnswer(partition, error);
+        }
+
+        return isPaid;
     }
 
     private Task<Answers> AskAsync(int leader, TransactionMarker marker, List<TopicPartition> partitions)

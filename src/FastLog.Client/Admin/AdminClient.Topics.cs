@@ -49,9 +49,18 @@ public sealed partial class AdminClient
         return new CreatedTopic(result.Name, result.TopicId, result.NumPartitions, result.ReplicationFactor);
     }
 
-    /// <summary>Deletes a topic and all its records.</summary>
+    /// <summary>Deletes a topic and all its records. FastLog keeps it for a while: see
+    /// <see cref="UndeleteTopicAsync"/>.</summary>
     /// <exception cref="KafkaException">UnknownTopicOrPartition, TopicDeletionDisabled, ...</exception>
-    public Task DeleteTopicAsync(string topic, CancellationToken cancellationToken = default)
+    public Task DeleteTopicAsync(string topic, CancellationToken cancellationToken = default) =>
+        SendDeletionAsync(topic, purges: false, cancellationToken);
+
+    /// <summary>Deletes a topic so that it cannot be restored.</summary>
+    /// <exception cref="KafkaException">UnknownTopicOrPartition, TopicDeletionDisabled, ...</exception>
+    public Task PurgeTopicAsync(string topic, CancellationToken cancellationToken = default) =>
+        SendDeletionAsync(topic, purges: true, cancellationToken);
+
+    private Task<DeleteTopicsResponse> SendDeletionAsync(string topic, bool purges, CancellationToken cancellationToken)
     {
         // Version 6 names topics in one list, those before it in another.
         DeleteTopicsRequest request = new() { TimeoutMs = _options.RequestTimeoutMs };
@@ -62,6 +71,7 @@ public sealed partial class AdminClient
                 BrokerConnection connection = await _cluster.ControllerAsync(cancellationToken).ConfigureAwait(false);
                 request.Reset();
                 request.TimeoutMs = _options.RequestTimeoutMs;
+                request.Purges = purges;
                 if (connection.VersionOf(ApiKey.DeleteTopics) >= 6)
                 {
                     request.Topics.Add().Name = topic;

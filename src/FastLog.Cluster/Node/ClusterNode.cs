@@ -107,6 +107,8 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
 
     Rivals IBrokerNode.Rivals => Rivals;
 
+    IControllerChannel IBrokerNode.Channel => Channel;
+
     /// <inheritdoc cref="Verdict.IsOutOfDate"/>
     public bool IsOutOfDate => _watched?.Watch.Verdict.IsOutOfDate ?? false;
 

@@ -137,7 +137,8 @@ internal sealed class ControllerRole : IAsyncDisposable
             listener.SecurityProtocol = endPoint.SecurityProtocol;
         }
 
-        foreach (var supported in FeatureLevels.Supported.Concat([FeatureLevels.Pulses, NodeVersion.Feature]))
+        foreach (var supported in
+            FeatureLevels.Supported.Concat([FeatureLevels.Pulses, Deletions.Feature, NodeVersion.Feature]))
         {
             var feature = request.Features.Add();
             feature.Name = supported.Name;

@@ -1,5 +1,6 @@
 using FastLog.Configs;
 using FastLog.Metadata.Configs;
+using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Replication;
@@ -22,6 +23,9 @@ public interface IBrokerNode
 
     /// <inheritdoc cref="ClusterNode.LiveConfig"/>
     LiveBrokerConfig LiveConfig { get; }
+
+    /// <inheritdoc cref="ClusterNode.Channel"/>
+    IControllerChannel Channel { get; }
 
     /// <inheritdoc cref="ClusterNode.Image"/>
     MetadataImage Image => Metadata.Current;

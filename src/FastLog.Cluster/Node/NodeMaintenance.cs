@@ -87,8 +87,9 @@ public sealed class NodeMaintenance(
     }
 
     // Health, metrics and balancing read the last measurement, so that they never wait for a disk.
-    private static void LookAtSpace(LogDirectory directory)
+    private void LookAtSpace(LogDirectory directory)
     {
+        directory.Guarded(() => replicas.SweepKept(directory));
         directory.Space.KeepReserve();
         try
         {

@@ -14,6 +14,9 @@ internal static class TopicKeys
             "Create a topic when a client first asks for it by name.").Used(),
         BooleanKey("delete.topic.enable", "true", High, ReadOnly,
             "Allow topics to be deleted.").Used(),
+        LongKey("delete.topic.retention.ms", "86400000", AtLeast(0), High, ClusterWide,
+            "How long a deleted topic can be restored, unless its disks need the space earlier. 0 erases it at once. "
+            + "Kafka does not know this key.").Used(),
         IntKey("num.partitions", "1", AtLeast(1), Medium, ReadOnly,
             "Default number of partitions for new topics.").Used(),
         IntKey("default.replication.factor", "3", Between(1, 32767), Medium, ReadOnly,

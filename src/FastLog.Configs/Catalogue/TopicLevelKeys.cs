@@ -24,6 +24,8 @@ internal static class TopicLevelKeys
             "Compression level when the broker compresses with zstd.").DefaultsTo("compression.zstd.level").Used(),
         LongKey("delete.retention.ms", "86400000", AtLeast(0), Medium, ClusterWide,
             "How long tombstones are retained after compaction.").DefaultsTo("log.cleaner.delete.retention.ms").Used(),
+        BooleanKey("delete.topic.enable", "true", Internal, ClusterWide,
+            "Allow this topic to be deleted. Kafka knows this key only for brokers.").Used(),
         LongKey("file.delete.delay.ms", "60000", AtLeast(0), Medium, ClusterWide,
             "How long a removed segment stays on disk under its .deleted name.")
             .DefaultsTo("log.segment.delete.delay.ms").Used(),

@@ -70,6 +70,7 @@ internal sealed class ApiHost : IAsyncDisposable
         ZoneApi.Map(api);
         ConfigApi.Map(api);
         TopicApi.Map(api);
+        DeletedTopicApi.Map(api);
         RecordApi.Map(api);
         ResendApi.Map(api);
         MoveApi.Map(api);

@@ -117,7 +117,7 @@ internal static class TopicApi
         TopicAndPartition KeyOf(PartitionMetadata partition) => new(topic, partition.Index);
     }
 
-    /// <summary>Deletes a topic with all its records; an internal one only with 'force'.</summary>
+    /// <summary>Deletes a topic, which is kept for a restore; an internal one only with 'force'.</summary>
     public static async Task<NoContent> DeleteAsync(Session session, string topic, bool force = false)
     {
         InternalTopics.Protect(topic, force, Force);

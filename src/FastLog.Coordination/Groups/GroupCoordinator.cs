@@ -25,10 +25,11 @@ public sealed class GroupCoordinator : IDisposable
     /// <summary>The shards, which requests about groups go to.</summary>
     public ShardTable<GroupShard> Shards { get; }
 
-    /// <summary>Deletes the offsets that were committed to topics that are deleted now.</summary>
-    /// <param name="topics">Names of the topics.</param>
-    public void DeleteTopics(IReadOnlySet<string> topics) =>
-        Shards.RunForAll((shard, turn, groupId) => shard.OffsetProtocol.DeleteTopics(turn, groupId, topics));
+    /// <summary>Deletes or keeps the offsets of deleted topics, and gives restored topics theirs.</summary>
+    /// <param name="topics">Names of the topics that were just deleted.</param>
+    /// <param name="ids">Their ids by those names.</param>
+    public void DeleteTopics(IReadOnlySet<string> topics, IReadOnlyDictionary<string, Guid>? ids = null) =>
+        Shards.RunForAll((shard, turn, groupId) => shard.OffsetProtocol.DeleteTopics(turn, groupId, topics, ids));
 
     /// <inheritdoc/>
     public void Dispose()

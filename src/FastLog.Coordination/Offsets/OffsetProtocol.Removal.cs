@@ -37,6 +37,11 @@ public sealed partial class OffsetProtocol
     public void Expire(Turn turn, string groupId)
     {
         ArgumentNullException.ThrowIfNull(turn);
+        if (TryMoveKept(turn, groupId))
+        {
+            return;
+        }
+
         var group = context.Groups.Find(groupId);
         // An offset that a transaction may still change is looked at again when the transaction has ended.
         var isAllGone = WriteTombstones(
@@ -54,7 +59,8 @@ public sealed partial class OffsetProtocol
 
     private bool IsExpired(Turn turn, Group? group, string topic, CommittedOffset offset)
     {
-        if (turn.Topics.Find(topic)?.OffsetsAgeFromMs > turn.ExpiryMs - context.Options.OffsetsRetentionMs)
+        if (turn.Topics.IsKept(offset.TopicId)
+            || turn.Topics.Find(topic)?.OffsetsAgeFromMs > turn.ExpiryMs - context.Options.OffsetsRetentionMs)
         {
             return false;
         }

@@ -15,19 +15,29 @@ public sealed partial class OffsetProtocol
     /// <param name="turn">The turn.</param>
     /// <param name="groupId">The group.</param>
     /// <param name="topics">Names of topics that were just deleted, for offsets that were stored without an id.</param>
-    public void DeleteTopics(Turn turn, string groupId, IReadOnlySet<string> topics) => DeleteAll(
-        turn,
-        groupId,
-        (topic, offset) =>
-            offset.TopicId == Guid.Empty ? topics.Contains(topic) : IsOfDeletedTopic(turn, topic, offset),
-        TombstonesPerTurnMax);
+    /// <param name="ids">The ids of those topics by their names, for the offsets that are kept instead.</param>
+    public void DeleteTopics(
+        Turn turn, string groupId, IReadOnlySet<string> topics, IReadOnlyDictionary<string, Guid>? ids = null)
+    {
+        MoveKept(turn, groupId, ids);
+        if (turn.Records.Count == 0)
+        {
+            DeleteAll(
+                turn,
+                groupId,
+                (topic, offset) =>
+                    offset.TopicId == Guid.Empty ? topics.Contains(topic) : IsOfDeletedTopic(turn, topic, offset),
+                TombstonesPerTurnMax);
+        }
+    }
 
     private static bool IsOfOtherTopic(Turn turn, string topic, CommittedOffset offset) =>
         offset.TopicId != Guid.Empty && turn.Topics.Find(topic)?.Id != offset.TopicId;
 
     // The coordinator before this one may have known a topic that this broker has yet to hear of.
     private static bool IsOfDeletedTopic(Turn turn, string topic, CommittedOffset offset) =>
-        offset.TopicsVersion <= turn.Topics.Version && IsOfOtherTopic(turn, topic, offset);
+        offset.TopicsVersion <= turn.Topics.Version && IsOfOtherTopic(turn, topic, offset)
+        && !turn.Topics.IsKept(offset.TopicId);
 
     // To say that there is no offset would have the consumer start over.
     private static bool MustWaitForTopics(Turn turn, GroupOffsets found) =>

@@ -28,6 +28,8 @@ public sealed partial class OffsetProtocol
         var areById = version >= FirstTransactionalVersionOfTopicIds;
         var error = CheckCommit(turn, request) switch
         {
+            ErrorCode.None when TryMoveKept(turn, request.GroupId) => ErrorCode.CoordinatorLoadInProgress,
+
             // Older producers know the generations of classic groups only.
             ErrorCode.StaleMemberEpoch or ErrorCode.GroupIdNotFound when !areById => ErrorCode.IllegalGeneration,
             var other => other,

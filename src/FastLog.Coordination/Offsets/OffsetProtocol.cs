@@ -27,7 +27,9 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
     {
         ArgumentNullException.ThrowIfNull(turn);
         ArgumentNullException.ThrowIfNull(request);
-        var error = CheckCommit(turn, origin, request);
+        var error = TryMoveKept(turn, request.GroupId)
+            ? ErrorCode.CoordinatorLoadInProgress
+            : CheckCommit(turn, origin, request);
         if (error != ErrorCode.None)
         {
             turn.Answer(reply, request.ErrorResponse(error, origin.ApiVersion));
@@ -90,7 +92,8 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
         // It is no error to ask for a group that does not exist, or for a share group: they have no offsets.
         var found = error == ErrorCode.None ? offsets.Find(request.GroupId) : null;
         response.ErrorCode = error == ErrorCode.GroupIdNotFound ? ErrorCode.None : error;
-        if (found is not null && MustWaitForTopics(turn, found))
+        if (found is not null
+            && (MustWaitForTopics(turn, found) || MoveKept(turn, request.GroupId) || turn.Records.Count > 0))
         {
             response.ErrorCode = ErrorCode.CoordinatorLoadInProgress;
         }

@@ -68,6 +68,14 @@ public sealed class GroupOffsets
     /// <summary>No offset here has a higher <see cref="CommittedOffset.TopicsVersion"/>.</summary>
     public long TopicsVersionMax { get; private set; } = -1;
 
+    /// <summary>The same without the offsets that are kept of deleted topics.</summary>
+    public IEnumerable<KeyValuePair<string, SortedDictionary<int, CommittedOffset>>> ShownTopics =>
+        _topics.Where(topic => !OffsetProtocol.IsKeptName(topic.Key));
+
+    /// <summary>The <see cref="IGroupTopics.Version"/> in which no offset has to move; -1 when that is not known.
+    /// </summary>
+    internal long SettledVersion { get; set; } = -1;
+
     /// <summary>What they take of the heap.</summary>
     internal long Bytes { get; private set; }
 
@@ -86,6 +94,8 @@ public sealed class GroupOffsets
         }
 
         TopicsVersionMax = Math.Max(TopicsVersionMax, offset.TopicsVersion);
+        // A transaction may commit an offset after its topic was deleted.
+        SettledVersion = offset.TopicsVersion == SettledVersion ? SettledVersion : -1;
         var isNew = !partitions.TryGetValue(partition, out var before);
         partitions[partition] = offset;
         Bytes += StateCosts.OfOffset(offset.Metadata) - (isNew ? 0 : StateCosts.OfOffset(before!.Metadata));

@@ -62,6 +62,30 @@ public sealed partial class ShareProtocol
         return true;
     }
 
+    /// <summary>Adds the restored topics that a group had state for. That state goes once they have theirs.</summary>
+    /// <returns>Whether that changes anything.</returns>
+    public bool FollowRestores(Turn turn, string groupId)
+    {
+        if (!turn.Topics.HasDeleted || Find(groupId) is not { } group)
+        {
+            return false;
+        }
+
+        var heirs = group.Topics.Where(topic => !topic.IsDeleting).Select(topic => turn.Topics.FindHeir(topic.Id));
+        var topics = Including(turn, group, heirs.Select(heir => heir?.Name).OfType<string>());
+        topics = topics.ConvertAll(topic =>
+            turn.Topics.FindHeir(topic.Id) is { } heir && topics.Exists(one => one.Id == heir.Id && !one.IsPending)
+                ? topic with { IsDeleting = true }
+                : topic);
+        if (topics.SequenceEqual(group.Topics))
+        {
+            return false;
+        }
+
+        WriteGroup(RecordsOf(turn, groupId), topics);
+        return true;
+    }
+
     /// <summary>The share coordinators did what was pending. Topics that changed meanwhile stay pending.</summary>
     public void Complete(Turn turn, string groupId, IReadOnlySet<ShareTopic> done)
     {

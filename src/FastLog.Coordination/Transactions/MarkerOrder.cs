@@ -12,6 +12,9 @@ public sealed record MarkerOrder(
     string TransactionalId, TransactionMarker Marker, IReadOnlyCollection<TopicPartition> Partitions)
     : IShardOrder, IFailable
 {
+    /// <summary>When the transaction began, in milliseconds since 1970.</summary>
+    public long StartMs { get; init; }
+
     /// <summary>Whether the decision was not stored after all, or its shard is gone: nothing is to be sent.</summary>
     public bool IsDropped { get; private set; }
 

@@ -185,7 +185,7 @@ public sealed partial class TransactionShard(TransactionCoordinatorOptions optio
         {
             TransactionVersion = transaction.ClientVersion,
         };
-        var order = new MarkerOrder(id, marker, transaction.Partitions);
+        var order = new MarkerOrder(id, marker, transaction.Partitions) { StartMs = transaction.StartMs };
         _ids[id].Order = order;
         turn.Answer(sendMarkers, order);
     }

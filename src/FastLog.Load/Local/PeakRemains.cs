@@ -17,7 +17,7 @@ internal static class PeakRemains
     public static async Task<bool> ClearAsync(LoadTarget cluster, string folder, CancellationToken cancellationToken)
     {
         await using var admin = new AdminClient(cluster.Client);
-        await admin.DeleteTopicAsync(cluster.Topic, cancellationToken).ConfigureAwait(false);
+        await admin.PurgeTopicAsync(cluster.Topic, cancellationToken).ConfigureAwait(false);
         for (var waited = TimeSpan.Zero; HasFiles(); waited += Pause)
         {
             if (waited > RemovalTimeMax)

@@ -125,7 +125,7 @@ internal sealed class SustainLoad(
         await using var admin = new AdminClient(target.Client);
         try
         {
-            await admin.DeleteTopicAsync(target.Topic, limit.Token).ConfigureAwait(false);
+            await admin.PurgeTopicAsync(target.Topic, limit.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is KafkaException or OperationCanceledException)
         {

@@ -42,6 +42,7 @@ public sealed partial class Controller
                 await FollowPreferencesAsync().ConfigureAwait(false);
                 await GrowSystemTopicsAsync().ConfigureAwait(false);
                 await RemoveExpiredTokensAsync().ConfigureAwait(false);
+                await PurgeExpiredAsync().ConfigureAwait(false);
             }
         }
         catch (Exception exception)

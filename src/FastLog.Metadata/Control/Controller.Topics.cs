@@ -55,7 +55,8 @@ public sealed partial class Controller
     {
         ArgumentNullException.ThrowIfNull(topics);
         var (error, message, results) = await RunAsync(
-            image => _state.DeleteTopics(image, topics, mayChange), cancellation).ConfigureAwait(false);
+            image => _state.DeleteTopics(image, topics, mayChange, UnixMs, _state.KeepingMsIn(image, IsVoter)),
+            cancellation).ConfigureAwait(false);
         if (results is null)
         {
             return [.. topics.Select(topic => new DeleteTopicResult(topic.Name, topic.Id, error, message))];

@@ -58,7 +58,11 @@ public sealed record CreateTopicResult
 /// <summary>A topic to be removed: by name, or by id.</summary>
 /// <param name="Name">Its name, or null.</param>
 /// <param name="Id">Its id, or empty.</param>
-public readonly record struct TopicReference(string? Name, Guid Id);
+public readonly record struct TopicReference(string? Name, Guid Id)
+{
+    /// <summary>Whether it is erased at once, instead of being kept for a restore.</summary>
+    public bool IsPurged { get; init; }
+}
 
 /// <summary>What became of one topic of DeleteTopics.</summary>
 /// <param name="Name">The topic's name; null if only an unknown id was given.</param>

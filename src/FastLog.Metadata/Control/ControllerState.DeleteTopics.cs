@@ -13,8 +13,14 @@ public sealed partial class ControllerState
     /// <param name="topics">The topics.</param>
     /// <param name="mayChange">Asked for each topic with the partitions that it is about; false refuses it with
     /// THROTTLING_QUOTA_EXCEEDED. Null for no quota.</param>
+    /// <param name="unixMs">The time.</param>
+    /// <param name="keepingMs">For how long they can be restored; 0 for not at all.</param>
     public Decision<IReadOnlyList<DeleteTopicResult>> DeleteTopics(
-        MetadataImage image, IReadOnlyList<TopicReference> topics, Func<int, bool>? mayChange = null)
+        MetadataImage image,
+        IReadOnlyList<TopicReference> topics,
+        Func<int, bool>? mayChange = null,
+        long unixMs = 0,
+        long keepingMs = 0)
     {
         ArgumentNullException.ThrowIfNull(image);
         ArgumentNullException.ThrowIfNull(topics);
@@ -33,9 +39,21 @@ public sealed partial class ControllerState
                 continue;
             }
             Invariant.Check(found is not null, "a topic that passed the checks exists");
-            RetireFolder(records, image, found.Id);
+            var removal = new RemoveTopicRecord { TopicId = found.Id };
+            // Coordinators lose their state with their topics, and the producers in a mirror's copy are the source's.
+            if (keepingMs > 0 && !topic.IsPurged
+                && found is { IsInternal: false, Mirror: null or { IsSwitched: true } })
+            {
+                removal.DeletedMs = unixMs;
+                removal.ExpiresMs = unixMs + Math.Min(keepingMs, long.MaxValue - unixMs);
+            }
             RetireSnapshots(records, image, found.Id);
-            records.Add(RecordVersions.Versioned(new RemoveTopicRecord { TopicId = found.Id }));
+            records.Add(RecordVersions.Versioned(removal));
+            // After the removal, so that a topic that is kept still has its folder.
+            if (found.Remote is { Folder: var folder })
+            {
+                records.Add(RecordVersions.Versioned(RemoteRecords.Of(folder, Guid.Empty, RemoteFolderState.Retired)));
+            }
             results.Add(new DeleteTopicResult(found.Name, found.Id, ErrorCode.None, null));
         }
         return new Decision<IReadOnlyList<DeleteTopicResult>>(records, results);
@@ -83,6 +101,10 @@ public sealed partial class ControllerState
                 ? new Refusal(ErrorCode.UnknownTopicId, null)
                 : new Refusal(ErrorCode.UnknownTopicOrPartition, null);
         }
-        return null;
+        return bool.TryParse(found.Overrides.GetValueOrDefault("delete.topic.enable"), out var isEnabled) && !isEnabled
+            ? new Refusal(
+                ErrorCode.TopicDeletionDisabled,
+                "The topic's config delete.topic.enable=false protects it. Remove that config first.")
+            : null;
     }
 }

@@ -62,7 +62,7 @@ public sealed partial class ControllerState
     private void AddRestored(
         List<MetadataRecord> records, MetadataImage image, string topic, Guid topicId, RestoredTopic restored)
     {
-        BeginFolder(records, image, new RemoteFolder(restored.FolderId, topic), topicId);
+        BeginFolder(records, image, new RemoteFolder(restored.FolderId, restored.FolderName ?? topic), topicId);
         records.AddRange(restored.ToRecords(topicId));
         var next = records.Select(one => one.Record).OfType<ProducerIdsRecord>().LastOrDefault()?.NextProducerId;
         if (restored.NextProducerId > (next ?? image.NextProducerId))

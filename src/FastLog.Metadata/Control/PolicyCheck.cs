@@ -21,6 +21,8 @@ internal sealed class PolicyCheck(ControllerOptions options, MetadataImage image
             ?? _rules.CheckReplicas(replicasCount)
             ?? CheckConfigs(null, overrides));
 
+    public Refusal? OfName(string topic) => Refuse(topic, _rules.CheckName(topic));
+
     public Refusal? OfPartitions(string topic, int count) => Refuse(topic, _rules.CheckPartitions(count));
 
     /// <summary>A partition with too few replicas may still be moved, and may get more.</summary>

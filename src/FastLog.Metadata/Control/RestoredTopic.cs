@@ -18,6 +18,10 @@ public sealed record RestoredTopic(Guid FolderId, int LeaderEpoch, long NextProd
 
     private const short Version = 0;
 
+    /// <summary>The folder's name, if it is not the topic's: a deleted topic keeps its folder under a new name.
+    /// </summary>
+    public string? FolderName { get; init; }
+
     /// <summary>Reads the field of a request.</summary>
     /// <param name="topic">The topic's name.</param>
     /// <param name="bytes">The field.</param>
@@ -32,7 +36,8 @@ public sealed record RestoredTopic(Guid FolderId, int LeaderEpoch, long NextProd
         Require(
             data.PartitionsCount is > 0 and <= ControllerState.PartitionsPerRequestMax,
             "its number of partitions is out of range");
-        var empty = new RemoteLog(new RemoteFolder(data.FolderId, topic));
+        Require(data.FolderName is null || TopicNames.Check(data.FolderName) is null, "its folder's name is invalid");
+        var empty = new RemoteLog(new RemoteFolder(data.FolderId, data.FolderName ?? topic));
         var logs = Enumerable.Repeat(empty, data.PartitionsCount).ToArray();
         foreach (var change in data.Changes)
         {
@@ -47,7 +52,10 @@ public sealed record RestoredTopic(Guid FolderId, int LeaderEpoch, long NextProd
                 .StartAt(record.StartOffset);
         }
 
-        return new RestoredTopic(data.FolderId, data.LeaderEpoch, data.NextProducerId, logs);
+        return new RestoredTopic(data.FolderId, data.LeaderEpoch, data.NextProducerId, logs)
+        {
+            FolderName = data.FolderName,
+        };
     }
 
     /// <summary>The field of a request.</summary>
@@ -56,6 +64,7 @@ public sealed record RestoredTopic(Guid FolderId, int LeaderEpoch, long NextProd
         var data = new RestoredTopicData
         {
             FolderId = FolderId,
+            FolderName = FolderName,
             PartitionsCount = Logs.Count,
             LeaderEpoch = LeaderEpoch,
             NextProducerId = NextProducerId,

@@ -36,6 +36,18 @@ public static class ImageRecords
         Add(records, image.Kept.All.Where(record => record is not ClientQuotaRecord));
         Add(records, RemoteRecords.Of(image));
         Add(records, MirrorRecords.Of(image));
+        Add(records, image.Deletions.All.SelectMany(deletion =>
+            DeletionRecords.Of(deletion, deletion.Topic is { } topic ? Of(topic) : [])));
+        return records;
+    }
+
+    /// <summary>The records that make one topic with its configs and its remote segments.</summary>
+    internal static List<MetadataRecord> Of(TopicImage topic)
+    {
+        List<MetadataRecord> records = [];
+        AddTopic(records, topic);
+        Add(records, Configs(null, new ConfigResource(ConfigResourceType.Topic, topic.Name), topic.Overrides));
+        Add(records, RemoteRecords.Of(topic));
         return records;
     }
 
@@ -58,7 +70,7 @@ public static class ImageRecords
     }
 
     private static IEnumerable<ConfigRecord> Configs(
-        MetadataImage image, ConfigResource resource, IReadOnlyDictionary<string, string> values) => values
+        MetadataImage? image, ConfigResource resource, IReadOnlyDictionary<string, string> values) => values
             .OrderBy(pair => pair.Key, StringComparer.Ordinal)
             .Select(pair => new ConfigRecord
             {
@@ -66,6 +78,6 @@ public static class ImageRecords
                 ResourceName = resource.Name,
                 Name = pair.Key,
                 Value = pair.Value,
-                IsChosen = pair.Key == ReplicaKeys.Minimum && image.ChosenMinimums.Contains(resource),
+                IsChosen = pair.Key == ReplicaKeys.Minimum && image?.ChosenMinimums.Contains(resource) == true,
             });
 }

@@ -34,6 +34,15 @@ public sealed class MetadataDelta
     public IEnumerable<TopicImage> RemovedTopics =>
         TouchedTopicIds.Where(id => After.FindTopic(id) is null).Select(Before.FindTopic).OfType<TopicImage>();
 
+    /// <summary>Ids of the topics that are gone for good: removed without being kept, or purged.</summary>
+    public IEnumerable<Guid> ErasedTopicIds => RemovedTopics.Select(topic => topic.Id)
+        .Concat(Before.Deletions == After.Deletions ? [] : Before.Deletions.All.Select(deletion => deletion.Id))
+        .Where(id => After.Deletions.Find(id) is null);
+
+    /// <summary>Whether a deleted topic was restored.</summary>
+    public bool HasRestoredTopics => !After.Deletions.IsEmpty
+        && TouchedTopicIds.Any(id => Before.FindTopic(id) is null && After.Deletions.Before(id).Any());
+
     /// <summary>Replicas that a reassignment took away; a snapshot tells of none.</summary>
     public IReadOnlyList<RemovedReplica> RemovedReplicas { get; init; } = [];
 

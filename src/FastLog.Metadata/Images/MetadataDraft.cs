@@ -25,6 +25,8 @@ public sealed class MetadataDraft
     private ImmutableList<RemoteFolder> _retiredFolders;
     private ImmutableSortedDictionary<Guid, MirrorImage> _mirrors;
     private ImmutableHashSet<ConfigResource> _chosenMinimums;
+    private Deletions _deletions;
+    private MetadataDraft? _ofDeletedTopic;
     private long _nextProducerId;
     private long _lastOffset;
     private int _lastEpoch;
@@ -37,6 +39,7 @@ public sealed class MetadataDraft
         _before = before;
         (_clusterFolder, _retiredFolders) = (before.ClusterFolder, before.RetiredFolders);
         _mirrors = before.Mirrors;
+        _deletions = before.Deletions;
         _chosenMinimums = before.ChosenMinimums;
         _nextProducerId = before.NextProducerId;
         _lastOffset = before.LastOffset;
@@ -100,6 +103,14 @@ public sealed class MetadataDraft
                 break;
             case RegisterControllerRecord controller:
                 ChangeControllers()[controller.ControllerId] = ControllerRecords.ToImage(controller);
+                _deletions = _deletions.AfterRegistration(ChangeControllers()[controller.ControllerId].Features);
+                break;
+            case RegisterBrokerRecord broker:
+                BrokerRecords.Apply(broker, this);
+                _deletions = _deletions.AfterRegistration(ChangeBrokers()[broker.BrokerId].Features);
+                break;
+            case NoOpRecord tagged:
+                Apply(tagged);
                 break;
             case UnregisterControllerRecord gone:
                 ChangeControllers().Remove(gone.ControllerId);
@@ -156,6 +167,7 @@ public sealed class MetadataDraft
             ClusterFolder = _clusterFolder,
             RetiredFolders = _retiredFolders,
             Mirrors = _mirrors,
+            Deletions = _deletions,
             ChosenMinimums = _chosenMinimums,
         };
         return new MetadataDelta(
@@ -226,6 +238,25 @@ public sealed class MetadataDraft
         _topics[record.TopicId] = null;
         _topicsByName.Remove(draft.Name);
         _chosenMinimums = _chosenMinimums.Remove(new(ConfigResourceType.Topic, draft.Name));
+        _deletions = record.ExpiresMs == 0
+            ? _deletions.Without(draft.Id)
+            : _deletions.With(
+                new(draft.Id, draft.Name, record.DeletedMs, record.ExpiresMs) { Topic = draft.ToImage() });
+    }
+
+    private void Apply(NoOpRecord record)
+    {
+        if (!record.OfDeletedTopic.IsEmpty)
+        {
+            _ofDeletedTopic ??= new(MetadataImage.Empty(_before.ClusterId));
+            _ofDeletedTopic.Apply(MetadataCodec.Decode(record.OfDeletedTopic));
+        }
+
+        foreach (var data in record.Deletions)
+        {
+            _deletions = DeletionRecords.Apply(_deletions, data, _ofDeletedTopic?.FindTopic(data.TopicId).ToImage());
+            _ofDeletedTopic = null;
+        }
     }
 
     private void Apply(RemoteFolderRecord record)

@@ -68,6 +68,13 @@ public sealed class MetadataImage
     /// <summary>Folders of the object store that no topic uses any more, until they are empty.</summary>
     public ImmutableList<RemoteFolder> RetiredFolders { get; init; } = [];
 
+    /// <summary>Those of them that may be emptied now, because no deleted topic can come back with them.</summary>
+    public IEnumerable<RemoteFolder> UnwantedFolders =>
+        RetiredFolders.Except(Deletions.Restorable.Select(one => one.Topic!.Remote?.Folder).OfType<RemoteFolder>());
+
+    /// <summary>The deleted topics that can be restored, or have been.</summary>
+    public Deletions Deletions { get; init; } = Deletions.None;
+
     /// <summary>The mirrors of other clusters, by their ids.</summary>
     public ImmutableSortedDictionary<Guid, MirrorImage> Mirrors { get; init; } =
         ImmutableSortedDictionary<Guid, MirrorImage>.Empty;

@@ -86,15 +86,18 @@ public static class RemoteRecords
             yield return Of(folder, Guid.Empty, RemoteFolderState.Retired);
         }
 
-        foreach (var topic in image.Topics.Where(topic => topic.Remote is not null))
+        foreach (var record in image.Topics.SelectMany(topic => Of(topic)))
         {
-            yield return Of(topic.Remote!.Folder, topic.Id, RemoteFolderState.InUse);
-            foreach (var record in topic.Remote.Logs.SelectMany(pair => Of(topic.Id, pair.Key, pair.Value)))
-            {
-                yield return record;
-            }
+            yield return record;
         }
     }
+
+    /// <summary>The records that give a topic its folder and its segments again.</summary>
+    internal static IEnumerable<IMetadataRecord> Of(TopicImage topic) => topic.Remote is not { } remote ? [] :
+    [
+        Of(remote.Folder, topic.Id, RemoteFolderState.InUse),
+        .. remote.Logs.SelectMany(pair => Of(topic.Id, pair.Key, pair.Value)),
+    ];
 
     public static RemoteSegment[] SegmentsOf(RemoteLogRecord record) =>
     [

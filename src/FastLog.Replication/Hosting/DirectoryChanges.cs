@@ -1,4 +1,5 @@
 using FastLog.Platform;
+using FastLog.Replication.Hosting;
 using FastLog.Storage;
 
 namespace FastLog.Replication.Partitions;
@@ -29,12 +30,18 @@ internal sealed class DirectoryChanges(Func<DirectoryChanges.Round, Task> runAsy
         }
     }
 
-    public void Delete(TopicPartition partition, bool isReassigned)
+    public void Delete(TopicPartition partition, bool isReassigned, LogKeeping? keeping = null)
     {
         lock (_lock)
         {
             if (!(_next.Openings.Remove(partition, out var withdrawn) && withdrawn.IsNew))
             {
+                // The folder is still that of the first topic that was deleted since the last round.
+                if (keeping is not null)
+                {
+                    _next.Keepings.TryAdd(partition, keeping);
+                }
+
                 _next.Deletions[partition] = isReassigned;
             }
         }
@@ -122,6 +129,9 @@ internal sealed class DirectoryChanges(Func<DirectoryChanges.Round, Task> runAsy
     {
         public HashSet<TopicPartition> Forgotten { get; } = [];
 
+        /// <summary>Those of the deletions whose logs are put away instead, where that is possible.</summary>
+        public Dictionary<TopicPartition, LogKeeping> Keepings { get; } = [];
+
         /// <summary>Says of each log whether it has moved to other brokers.</summary>
         public Dictionary<TopicPartition, bool> Deletions { get; } = [];
 
@@ -137,6 +147,11 @@ internal sealed class DirectoryChanges(Func<DirectoryChanges.Round, Task> runAsy
             var rest = new Round();
             foreach (var partition in partitions)
             {
+                if (Keepings.Remove(partition, out var keeping))
+                {
+                    rest.Keepings.Add(partition, keeping);
+                }
+
                 if (Deletions.Remove(partition, out var isReassigned))
                 {
                     rest.Deletions.Add(partition, isReassigned);

@@ -48,6 +48,12 @@ public sealed class LogOpening(NewLog wanted, PartitionImage image, OpeningCause
     /// <summary>Who could serve in place of a damaged log.</summary>
     public StandIn StandIn { get; init; }
 
+    /// <summary>The ids that a restored topic had, the newest first. The directory may keep a log under one.</summary>
+    public IReadOnlyList<Guid> FormerIds { get; init; } = [];
+
+    /// <summary>Whether the cluster counts on that log, so that an empty one must not take its place.</summary>
+    public bool NeedsRecords { get; init; }
+
     /// <summary>The high watermark before a repair, where the replica must remember it.</summary>
     public long PromisedEnd { get; init; }
 
@@ -90,6 +96,16 @@ public sealed class LogOpening(NewLog wanted, PartitionImage image, OpeningCause
 
     private PartitionLog? OpenUnlessLost()
     {
+        if (FormerIds.Count > 0)
+        {
+            Home.BringBack([(wanted, FormerIds)]);
+        }
+
+        if (NeedsRecords && !Home.IsOffline && !Home.HasFolder(Partition))
+        {
+            throw new LogCorruptException(Home.DirectoryPath, $"the kept log of the restored {Partition} is gone");
+        }
+
         var log = Home.CreateOrOpen(Partition, wanted.TopicId, wanted.Config);
         var condition = Replica.Examine(log, image.LeaderEpoch);
         Remains = ReplicaRules.IsServed(condition.Fault, StandIn) ? null : condition;

@@ -103,7 +103,7 @@ public sealed partial class ReplicaRegistry
             : StandIn.AnyReplica;
 
     /// <summary>Null when the replica is lost, as was known or has turned out.</summary>
-    private LogDirectory? PlaceUnlessLost(NewLog log, PartitionImage image)
+    private LogDirectory? PlaceUnlessLost(NewLog log, PartitionImage image, Guid[] formerIds)
     {
         var partition = log.Partition;
         if (_lost.ContainsKey(partition))
@@ -111,7 +111,12 @@ public sealed partial class ReplicaRegistry
             return null;
         }
 
-        if (_store.IsGoneWithItsDirectory(partition, image.DirectoryOf(_nodeId)))
+        // A log may have moved to another directory just before its topic was deleted.
+        var keptIn = formerIds.Length == 0 ? null
+            : _store.Directories.Where(one => one.Kept.Find(formerIds, partition.Partition) is not null)
+                .MinBy(one => one.DirectoryId != image.DirectoryOf(_nodeId));
+        var directoryId = keptIn?.DirectoryId ?? image.DirectoryOf(_nodeId);
+        if (_store.IsGoneWithItsDirectory(partition, directoryId))
         {
             // Thousands may have lain there, and the start has said so.
             Lose(partition, LogCondition.Of(LogFindings.Missing), "its log directory is gone", LogLevel.Debug);
@@ -125,7 +130,7 @@ public sealed partial class ReplicaRegistry
                 _store.ForgetMissing(partition);
             }
 
-            return _store.Place(partition, log.TopicId, image.DirectoryOf(_nodeId));
+            return _store.Place(partition, log.TopicId, directoryId);
         }
         catch (LogCorruptException damage)
         {

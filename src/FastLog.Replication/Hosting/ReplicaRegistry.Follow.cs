@@ -2,6 +2,7 @@ using FastLog.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Platform;
 using FastLog.Protocol;
+using FastLog.Replication.Hosting;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -92,7 +93,7 @@ public sealed partial class ReplicaRegistry
         Volatile.Write(ref _image, delta.After);
         foreach (var topic in delta.RemovedTopics)
         {
-            Remove(topic);
+            Remove(delta.After, topic);
         }
 
         foreach (var id in delta.TouchedTopicIds)
@@ -121,7 +122,7 @@ public sealed partial class ReplicaRegistry
         }
     }
 
-    private void Remove(TopicImage topic)
+    private void Remove(MetadataImage cluster, TopicImage topic)
     {
         if (_byId.TryRemove(topic.Id, out var replicas))
         {
@@ -133,19 +134,20 @@ public sealed partial class ReplicaRegistry
         for (var index = 0; index < topic.PartitionsCount; index++)
         {
             NoteStep();
-            if (replicas?.Find(index) is { } replica)
+            var (partition, replica) = (new TopicPartition(topic.Name, index), replicas?.Find(index));
+            if (replica is not null)
             {
                 Release(replica, ErrorCode.UnknownTopicOrPartition);
             }
 
-            Delete(new TopicPartition(topic.Name, index), isReassigned: false);
+            Delete(partition, isReassigned: false, KeepingOf(cluster, partition, topic.Id, replica));
         }
     }
 
-    private void Delete(TopicPartition partition, bool isReassigned)
+    private void Delete(TopicPartition partition, bool isReassigned, LogKeeping? keeping = null)
     {
         _lost.TryRemove(partition, out _);
-        _store.Delete(partition, isReassigned);
+        _store.Delete(partition, isReassigned, keeping);
     }
 
     private void NoteStep()

@@ -12,8 +12,15 @@ public sealed partial class ReplicaRegistry
         var (log, image) = (new NewLog(new(topic.Name, index), topic.Id, config), topic.Partitions[index]);
         try
         {
-            var opening = PlaceUnlessLost(log, image) is { } home
-                ? new LogOpening(log, image, CauseOf(log), OnOpened) { Home = home, StandIn = StandInFor(image) }
+            var formerIds = Array.ConvertAll(DeletionsBefore(topic.Id, index), deletion => deletion.Id);
+            var opening = PlaceUnlessLost(log, image, formerIds) is { } home
+                ? new LogOpening(log, image, CauseOf(log), OnOpened)
+                {
+                    Home = home,
+                    StandIn = StandInFor(image),
+                    FormerIds = formerIds,
+                    NeedsRecords = formerIds.Length > 0 && image.Holders.Contains(_nodeId),
+                }
                 : PlanRepair(log, image);
             if (opening is not null)
             {
@@ -28,7 +35,8 @@ public sealed partial class ReplicaRegistry
     }
 
     private OpeningCause CauseOf(NewLog log) =>
-        _underWay is not { } change ? OpeningCause.Assigned
+        _underWay is not { } change || DeletionsBefore(log.TopicId, log.Partition.Partition) is [_, ..]
+            ? OpeningCause.Assigned
         : change.Before.FindTopic(log.TopicId) is not { } before ? OpeningCause.NewTopic
         : before.FindPartition(log.Partition.Partition)?.HasReplica(_nodeId) == true ? OpeningCause.Assigned
         : OpeningCause.NewReplica;
@@ -78,8 +86,10 @@ public sealed partial class ReplicaRegistry
         {
             Tiering = Tiering,
             Mirror = topic.Mirror,
+            Deletions = DeletionsBefore(topic.Id, index),
             OnOwnAppend = (written, bytes, records) => OnOwnAppend?.Invoke(written, bytes, records),
         };
+        log.RestoredEpoch = replica.Deletions is [var last, ..] ? last.FirstEpochs[index] : 0;
         replica.Update(settings, config);
         replica.Update(topic.Remote?.LogOf(index));
 

@@ -61,7 +61,8 @@ public sealed partial class ReplicaRegistry
             (partition, topicId) => FateOf(image, partition, topicId),
             partition => image.FindTopic(partition.Topic)?.FindPartition(partition.Partition)?.DirectoryOf(_nodeId)
                 ?? DirectoryIds.Unassigned,
-            topicId => image.FindTopic(topicId) is not null);
+            topicId => image.FindTopic(topicId) is not null,
+            (partition, topicId) => KeepingOf(image, partition, topicId, replica: null));
     }
 
     private void CheckSegmentEnds()

@@ -116,6 +116,11 @@ public sealed partial class ReplicaStore
             directory.ForgetStoredDurably(round.Forgotten);
         }
 
+        if (round.Keepings.Count > 0)
+        {
+            directory.PutAway([.. round.Keepings.Values.SelectMany(keeping => keeping.Examine(directory))]);
+        }
+
         if (round.Deletions.Count > 0)
         {
             var moved = round.Deletions.ContainsValue(true)
@@ -125,12 +130,18 @@ public sealed partial class ReplicaStore
             NoteMoved(directory, moved);
         }
 
-        directory.Prepare(
-        [
-            .. from opening in round.Openings.Values
-               where !_foundAtStart.Contains(opening.Partition)
-               select opening.Wanted,
-        ]);
+        var absent = round.Openings.Values.Where(opening => !_foundAtStart.Contains(opening.Partition)).ToList();
+        try
+        {
+            directory.BringBack(
+                absent.Where(one => one.FormerIds.Count > 0).Select(one => (one.Wanted, one.FormerIds)));
+        }
+        catch (DiskException)
+        {
+            // Each opening tries again, and reports what stops it.
+        }
+
+        directory.Prepare([.. absent.Where(opening => opening.FormerIds.Count == 0).Select(opening => opening.Wanted)]);
     }
 
     // Metadata from a backup may have them here again, and then they must not pass for new and empty ones.

@@ -1,5 +1,6 @@
 using FastLog.Metadata.Images;
 using FastLog.Platform;
+using FastLog.Replication.Hosting;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -28,11 +29,14 @@ public sealed partial class ReplicaStore
     /// <param name="fateOf">What becomes of a partition of a topic id.</param>
     /// <param name="directoryOf">Where the metadata has a partition, which decides between two copies.</param>
     /// <param name="hasTopic">Whether a topic id is in use.</param>
+    /// <param name="keepingOf">How a partition of a deleted topic is kept; null if it is not.</param>
     public void Load(
         Func<TopicPartition, Guid?, StoredReplicaFate> fateOf,
         Func<TopicPartition, Guid> directoryOf,
-        Func<Guid, bool> hasTopic)
+        Func<Guid, bool> hasTopic,
+        Func<TopicPartition, Guid, LogKeeping?> keepingOf)
     {
+        HashSet<(LogDirectory, TopicPartition)> kept = [];
         var found = directories
             .SelectMany(ListLogs, (directory, existing) => (Directory: directory, Existing: existing))
             .Where(found => found.Existing.Partition != new TopicPartition(InternalTopics.ClusterMetadata, 0))
@@ -40,7 +44,12 @@ public sealed partial class ReplicaStore
         foreach (var (directory, (partition, topicId)) in found)
         {
             var fate = fateOf(partition, topicId);
-            if (fate == StoredReplicaFate.Delete)
+            if (topicId is { } id && keepingOf(partition, id) is { } keeping)
+            {
+                kept.Add((directory, partition));
+                ChangesOf(directory).Delete(partition, isReassigned: false, keeping);
+            }
+            else if (fate == StoredReplicaFate.Delete)
             {
                 logger.LogInformation(
                     "Deleting {Partition} in {Directory}: its topic was deleted, or it has moved to other brokers",
@@ -61,6 +70,12 @@ public sealed partial class ReplicaStore
             // One that was on its way here has its log in a directory that is not.
             foreach (var (partition, topicId) in directory.StoredPartitions().Concat(directory.ArrivingPartitions()))
             {
+                // Its log is yet to be checked against what is noted of it.
+                if (kept.Contains((directory, partition)))
+                {
+                    continue;
+                }
+
                 var home = _homes.GetValueOrDefault(partition);
                 if (home is null
                     && (fateOf(partition, topicId) == StoredReplicaFate.Keep || hasTopic(topicId ?? Guid.Empty)))

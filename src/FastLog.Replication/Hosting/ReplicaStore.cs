@@ -1,5 +1,6 @@
 using FastLog.Metadata.Images;
 using FastLog.Platform;
+using FastLog.Replication.Hosting;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -152,7 +153,8 @@ public sealed partial class ReplicaStore(
     /// <summary>Forgets a replica, and has its log deleted with the next <see cref="StartChanges"/>.</summary>
     /// <param name="partition">Topic and number.</param>
     /// <param name="isReassigned">Whether it has moved to other brokers.</param>
-    public void Delete(TopicPartition partition, bool isReassigned)
+    /// <param name="keeping">Has the log kept for a restore of its topic; null for not.</param>
+    public void Delete(TopicPartition partition, bool isReassigned, LogKeeping? keeping = null)
     {
         lock (_lock)
         {
@@ -169,7 +171,7 @@ public sealed partial class ReplicaStore(
                 // A move may be taking it into a directory that it holds.
                 foreach (var directory in directories.Where(one => one == home || ChangesOf(one).Holds(partition)))
                 {
-                    ChangesOf(directory).Delete(partition, isReassigned);
+                    ChangesOf(directory).Delete(partition, isReassigned, keeping);
                 }
             }
         }

@@ -1,3 +1,5 @@
+using FastLog.Platform;
+using FastLog.Replication.Hosting;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -6,7 +8,8 @@ namespace FastLog.Replication.Partitions;
 /// <summary>
 /// What a log must lose before its replica leads or follows. When a mirror takes a topic over, each replica cuts what
 /// the source does not have; so a log that knows a later epoch is done, whenever it crashed. And what is in the object
-/// store is final, so a leader that lacks it goes on behind it.
+/// store is final, so a leader that lacks it goes on behind it. The leader of a restored topic also writes the
+/// <see cref="MissedMarkers"/>.
 /// </summary>
 internal sealed class RoleCuts(int nodeId, ILogger logger)
 {
@@ -15,13 +18,16 @@ internal sealed class RoleCuts(int nodeId, ILogger logger)
         FindTakeover(replica) is var (epoch, offset)
         && (replica.Serving?.LeaderEpoch < epoch || replica.Log.LogEndOffset > offset);
 
-    public bool AreDue(Replica replica) => FindMirrorCut(replica) is not null || FindStoreEnd(replica) is not null;
+    public bool AreDue(Replica replica) =>
+        FindMirrorCut(replica) is not null || FindStoreEnd(replica) is not null || LacksMarkers(replica);
 
     /// <summary>Makes those that are due, on the log's line of writes.</summary>
     /// <returns>False when the disk does not allow it yet.</returns>
     public bool TryMake(Replica replica) =>
         (FindMirrorCut(replica) is not { } offset || TryCutForMirror(replica, offset))
-        && (FindStoreEnd(replica) is not { } end || TryFollowStore(replica, end));
+        && (FindStoreEnd(replica) is not { } end || TryFollowStore(replica, end))
+        && (!LacksMarkers(replica)
+            || MissedMarkers.TryAppend(replica, NodeEnvironment.Current.Time.GetUtcNow().ToUnixTimeMilliseconds()));
 
     private static (int Epoch, long Offset)? FindTakeover(Replica replica) =>
         replica.Mirror?.Find(replica.Index) is { } mirror
@@ -31,6 +37,8 @@ internal sealed class RoleCuts(int nodeId, ILogger logger)
 
     private static long? FindMirrorCut(Replica replica) =>
         FindTakeover(replica) is var (_, offset) && replica.Log.LogEndOffset > offset ? offset : null;
+
+    private bool LacksMarkers(Replica replica) => replica.Image.Leader == nodeId && MissedMarkers.AreDue(replica);
 
     private long? FindStoreEnd(Replica replica) =>
         replica.Image.Leader == nodeId && replica.IsBehindStore() ? replica.Remote?.EndOffset : null;

@@ -100,6 +100,9 @@ public sealed partial class Replica
     /// <summary>Hears the bytes and records that the broker itself appends as the leader.</summary>
     internal Action<Replica, long, long>? OnOwnAppend { get; init; }
 
+    /// <summary>The deletions from which the partition was restored, the newest first.</summary>
+    internal Deletion[] Deletions { get; init; } = [];
+
     /// <summary>What fetches for the replica while another node leads.</summary>
     public IFollowerRole? Following => Volatile.Read(ref _following);
 

@@ -234,7 +234,7 @@ public sealed class TieredStorage : IAsyncDisposable
             == Array.Find(image.Brokers.ToArray(), broker => broker is { IsActive: true, HasRemoteStore: true })?.Id;
         _describer.Look(image, isInCharge && Ownership.MayChange);
         _snapshots.Look(image, Ownership.MayChange);
-        var folders = isInCharge && Ownership.Refusal is null ? image.RetiredFolders : [];
+        var folders = isInCharge && Ownership.Refusal is null ? image.UnwantedFolders.ToList() : [];
         foreach (var gone in _retired.Keys.Except(folders))
         {
             _retired.TryRemove(gone, out _);

@@ -17,7 +17,9 @@ internal static class TopicCommand
         ListTopics(),
         DescribeTopics(),
         AlterTopicCommand.Create(),
-        DeleteTopic(),
+        DeleteTopicCommand.Create(),
+        DeletedTopicCommands.Undelete(),
+        DeletedTopicCommands.Purge(),
         AddPartitions(),
         ReplicateCommand.Create(),
         DeleteRecordsCommand.Create(),
@@ -61,14 +63,28 @@ internal static class TopicCommand
     {
         var withInternal = new Option<bool>("--internal") { Description = "Also show internal topics." };
         var (server, json) = (ClientCommand.BootstrapServer(), Json());
-        var command = new Command("list", "List the topics.") { withInternal, server, json };
+        var deleted = new Option<bool>("--deleted")
+        {
+            Description = "List the deleted topics instead, and until when they can be restored.",
+        };
+        var command = new Command("list", "List the topics.") { withInternal, deleted, server, json };
         var troubles = new TroubleOptions();
         troubles.AddTo(command, "List only topics, including internal ones, with partitions that");
         command.SetRun(async (parsed, cancellationToken) =>
         {
             await using var admin = ClientCommand.Connect(parsed);
-            var topics = await admin.ListTopicsAsync(cancellationToken).ConfigureAwait(false);
             var asked = troubles.In(parsed);
+            if (parsed.GetValue(deleted))
+            {
+                DeletedTopicCommands.List(
+                    asked.Count == 0
+                        ? await admin.ListDeletedTopicsAsync(cancellationToken).ConfigureAwait(false)
+                        : throw new FormatException("--deleted cannot be combined with a filter for partitions"),
+                    parsed.GetValue(json));
+                return;
+            }
+
+            var topics = await admin.ListTopicsAsync(cancellationToken).ConfigureAwait(false);
             if (asked.Count == 0)
             {
                 topics = [.. topics.Where(topic => !topic.IsInternal || parsed.GetValue(withInternal))];
@@ -125,35 +141,6 @@ internal static class TopicCommand
             }
 
             TopicOutput.Describe(described, parsed.GetValue(json));
-        });
-        return command;
-    }
-
-    private static Command DeleteTopic()
-    {
-        var names = Names();
-        var server = ClientCommand.BootstrapServer();
-        var command = new Command("delete", "Delete topics and all their records.")
-        {
-            names, ForceOption.Create(), server,
-        };
-        command.SetRun(async (parsed, cancellationToken) =>
-        {
-            await using var admin = ClientCommand.Connect(parsed);
-            var mirrors = await TopicMirrors.ReadNamesAsync(admin, cancellationToken).ConfigureAwait(false);
-            return await SeveralNames.ForEachAsync(parsed, names, DeleteAsync, cancellationToken).ConfigureAwait(false);
-
-            async Task DeleteAsync(string name)
-            {
-                ForceOption.Protect(parsed, name);
-                await admin.DeleteTopicAsync(name, cancellationToken).ConfigureAwait(false);
-                Console.WriteLine($"deleted topic {name}");
-                if (mirrors.TryGetValue(name, out var mirror))
-                {
-                    Notices.Tell([$"mirror {mirror} will create and copy topic {name} again, "
-                        + "unless you exclude the topic from the mirror"]);
-                }
-            }
         });
         return command;
     }

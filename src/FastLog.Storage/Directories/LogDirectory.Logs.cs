@@ -80,7 +80,9 @@ public sealed partial class LogDirectory
 
     /// <summary>The same for many, with as few writes as for one.</summary>
     /// <exception cref="DiskException">The directory failed and is offline.</exception>
-    public void DeleteAll(IReadOnlyCollection<TopicPartition> partitions)
+    public void DeleteAll(IReadOnlyCollection<TopicPartition> partitions) => DeleteAll(partitions, kept: null);
+
+    private void DeleteAll(IReadOnlyCollection<TopicPartition> partitions, Dictionary<TopicPartition, KeptLog>? kept)
     {
         ArgumentNullException.ThrowIfNull(partitions);
         // Always in the same order; nobody else has more than one of them.
@@ -88,7 +90,7 @@ public sealed partial class LogDirectory
             opening.Enter();
         try
         {
-            DeleteLocked(partitions);
+            DeleteLocked(partitions, kept);
         }
         finally
         {
@@ -197,7 +199,7 @@ public sealed partial class LogDirectory
         source._logs.TryRemove(partition, out _);
         try
         {
-            source.RemoveFolders((partition, null, log.Config.FileDeleteDelayMs));
+            source.RemoveFolders(kept: null, (partition, null, log.Config.FileDeleteDelayMs));
             new MovedFromFile(_files, PathOf(partition)).DeleteUnsynced();
         }
         catch (DiskException failure)
@@ -304,13 +306,14 @@ public sealed partial class LogDirectory
         return null;
     }
 
-    private void DeleteLocked(IReadOnlyCollection<TopicPartition> partitions)
+    private void DeleteLocked(
+        IReadOnlyCollection<TopicPartition> partitions, Dictionary<TopicPartition, KeptLog>? kept = null)
     {
         try
         {
             lock (_changeLock)
             {
-                RemoveFolders([.. partitions.Select(partition =>
+                RemoveFolders(kept, [.. partitions.Select(partition =>
                 {
                     if (_logs.TryRemove(partition, out PartitionLog? log))
                         log.Abandon();
@@ -326,9 +329,11 @@ public sealed partial class LogDirectory
     }
 
     // A log is null when it was not open, or the journal has forgotten it already.
-    private void RemoveFolders(params (TopicPartition Partition, PartitionLog? Log, long DelayMs)[] folders)
+    private void RemoveFolders(
+        Dictionary<TopicPartition, KeptLog>? kept,
+        params (TopicPartition Partition, PartitionLog? Log, long DelayMs)[] folders)
     {
-        List<(string Path, PartitionLog? Log, long DelayMs)> renamed = [];
+        List<(string Path, PartitionLog? Log, long DelayMs, KeptLog? Kept)> renamed = [];
         foreach ((TopicPartition partition, PartitionLog? log, long delayMs) in folders)
         {
             _unopened.TryRemove(partition, out _);
@@ -337,21 +342,23 @@ public sealed partial class LogDirectory
             string path = PathOf(partition);
             if (IsOffline || !_files.DirectoryExists(path))
                 continue;
+            var keptLog = kept?.GetValueOrDefault(partition);
             string deleted = Path.Combine(
-                DirectoryPath, DeletedDirectoryName.Of(partition, NodeEnvironment.Current.NewId()));
+                DirectoryPath, keptLog?.Folder ?? DeletedDirectoryName.Of(partition, NodeEnvironment.Current.NewId()));
             Space.UseReserve(() => _files.Rename(path, deleted));
             _unreplayed.TryRemove(partition, out _);
-            renamed.Add((deleted, log, delayMs));
+            renamed.Add((deleted, log, delayMs, keptLog));
         }
         if (renamed.Count == 0)
             return;
         _files.SyncDirectory(DirectoryPath);
         // A log of the same name made later must not be given their journaled bytes.
         _journal?.Forget(renamed.Select(folder => folder.Log?.Commits).OfType<LogCommits>());
-        foreach ((string path, var log, long delayMs) in renamed)
+        foreach ((string path, var log, long delayMs, var keptLog) in renamed)
         {
             // Before anything else is written: a full disk finds its room here.
-            Space.Removal.Add(path, delayMs, log?.SizeInBytes ?? 0);
+            if (keptLog is null || !Kept.TryAdd(keptLog))
+                Space.Removal.Add(path, delayMs, log?.SizeInBytes ?? 0);
         }
         Checkpoints.Drop(folders.Select(folder => folder.Partition));
     }

@@ -184,7 +184,8 @@ public sealed partial class LogDirectory
         }
     }
 
-    internal void Guarded(Action action)
+    /// <summary>Does work on the disk unless the directory is offline. A failing disk takes it offline.</summary>
+    public void Guarded(Action action)
     {
         if (IsOffline)
             return;

@@ -78,6 +78,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         };
         Checkpoints = new DirectoryCheckpoints(path, _resources);
         DiskLimit = new KnownDiskLimit(new DiskLimitFile(files, path), Disk.Device);
+        Kept = new KeptLogs(path, _resources);
         _arriving = new ArrivingLogs(this, _resources);
         _repair = new DirectoryRepair(this, _resources);
         _directoryLock = directoryLock;
@@ -354,7 +355,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     {
         foreach (string name in _files.ListDirectories(DirectoryPath))
         {
-            if (DeletedDirectoryName.Matches(name))
+            if (DeletedDirectoryName.Matches(name) && !Kept.TryLoad(name))
                 TryRemove(name, _files.DeleteDirectory);
         }
         foreach (string name in _files.ListFiles(DirectoryPath))

@@ -279,7 +279,7 @@ public sealed partial class PartitionLog
         using (Set.InMemory())
         {
             check = origin == AppendOrigin.Client
-                ? Producers.Table.Check(header, out duplicate)
+                ? Producers.Table.Check(header, out duplicate, RestoredEndOffset)
                 : Producers.Table.CheckCoordinator(
                     header,
                     header.IsControl ? EndMarker.Read(header, records.Slice(RecordBatchHeader.SizeInBytes)) : null,

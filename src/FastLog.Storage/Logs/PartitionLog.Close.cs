@@ -23,6 +23,17 @@ public sealed partial class PartitionLog
         }
     }
 
+    /// <summary>The same as <see cref="CloseCleanly"/> while the directory's flusher goes on with other logs.</summary>
+    internal void CloseWhileOthersRun(bool isOneOfMany) => Commits.Suspend(() =>
+    {
+        // From here on nothing of it goes to the commit journal, which may drop its entries as soon as it is closed.
+        using (Set.InMemory())
+            Set.CountCut();
+        if (LogEndOffset > Set.RecoveryPoint)
+            Commits.SyncFiles();
+        CloseCleanly(isOneOfMany);
+    });
+
     private void CloseLocked(bool isOneOfMany)
     {
         using (Set.PauseAppends())

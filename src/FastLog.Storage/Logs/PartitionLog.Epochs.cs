@@ -12,6 +12,11 @@ public sealed partial class PartitionLog
     /// <summary>The latest leader epoch that the log knows, -1 for none.</summary>
     public int LatestEpoch => Set.Epochs.LatestEpoch;
 
+    /// <summary>The first leader epoch after its topic was deleted and restored; 0 if it never was.</summary>
+    public int RestoredEpoch { get; set; }
+
+    private long RestoredEndOffset => RestoredEpoch > 0 ? EndOffsetForEpoch(RestoredEpoch - 1).EndOffset : 0;
+
     /// <summary>The leader epoch that an offset belongs to, -1 when not known.</summary>
     public int EpochOf(long offset) => Set.Epochs.EpochOf(offset);
 

@@ -174,6 +174,22 @@ public sealed class DirectoryCheckpoints(string path, DirectoryResources resourc
         AppendTimes.Hurry(log.Partition);
     }
 
+    /// <summary>Notes what the checkpoints said of logs when they were put away, before they get their folders back.
+    /// </summary>
+    public void Restore(List<(TopicPartition Partition, KeptLog Log)> logs)
+    {
+        logs.ForEach(one => Remove(one.Partition));
+        Set(LogStarts, log => log.StartOffset);
+        Set(UntieredStarts, log => log.UntieredStart);
+        Set(CleanedOffsets, log => log.CleanedOffset);
+        Set(TombstoneOffsets, log => log.TombstonesGoneBelow);
+        Set(HighWatermarks, log => Math.Min(log.HighWatermark, log.EndOffset));
+        Set(RecoveryPoints, log => log.EndOffset);
+
+        void Set(OffsetCheckpoints file, Func<KeptLog, long> offsetOf) =>
+            file.RaiseAll(logs.Select(one => KeyValuePair.Create(one.Partition, offsetOf(one.Log))));
+    }
+
     /// <summary>Returns once no crash can bring back a checkpoint beyond a log's new end, except its start.</summary>
     public void Lower(TopicPartition partition, long endOffset)
     {

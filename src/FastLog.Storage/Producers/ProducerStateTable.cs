@@ -45,14 +45,19 @@ public sealed partial class ProducerStateTable
     public ProducerState? Find(long producerId) => _producers.GetValueOrDefault(producerId);
 
     /// <summary>Judges a data batch with a producer id before it is appended.</summary>
-    public SequenceCheck Check(in RecordBatchHeader header, out ProducerBatch duplicate)
+    /// <param name="header">The batch.</param>
+    /// <param name="duplicate">The stored batch that it repeats.</param>
+    /// <param name="restoredEndOffset">Where the log ended when its topic was restored after a deletion. For the new
+    /// topic id, some clients go on with their sequence numbers and others begin again.</param>
+    public SequenceCheck Check(in RecordBatchHeader header, out ProducerBatch duplicate, long restoredEndOffset = 0)
     {
         duplicate = default;
         if (!_producers.TryGetValue(header.ProducerId, out ProducerState? producer))
             return SequenceCheck.Accepted;
         ref ProducerBatches batches = ref producer.Batches;
         bool sameEpoch = producer.Epoch == header.ProducerEpoch;
-        if (sameEpoch && batches.TryFind(header.BaseSequence, header.LastSequence, out duplicate))
+        if (sameEpoch && batches.TryFind(header.BaseSequence, header.LastSequence, out duplicate)
+            && (duplicate.LastOffset >= restoredEndOffset || duplicate.TimestampMs == header.MaxTimestamp))
         {
             // A producer that uses a sequence again after an abort would take the aborted batch for its new one.
             return header.IsTransactional && !IsInOpenTransaction(producer, duplicate)
@@ -67,7 +72,8 @@ public sealed partial class ProducerStateTable
             || (batches.Count == 0 && producer.TransactionFirstOffset == ProducerState.NoTransaction);
         if (isFirst && header.BaseSequence != 0)
             return SequenceCheck.OutOfOrder;
-        if (sameEpoch && batches.Count > 0 && header.BaseSequence != Following(batches.Newest.LastSequence))
+        if (sameEpoch && batches.Count > 0 && header.BaseSequence != Following(batches.Newest.LastSequence)
+            && batches.Newest.LastOffset >= restoredEndOffset)
             return SequenceCheck.OutOfOrder;
         if (!header.IsTransactional && producer.TransactionFirstOffset != ProducerState.NoTransaction)
             return SequenceCheck.InvalidTransactionState;

@@ -118,7 +118,8 @@ public sealed record ClusterManifest(
         topic.Id,
         topic.Remote is { } remote
             ? [.. Enumerable.Range(0, topic.PartitionsCount).Select(remote.LogOf).Select(ExpectedLog.Of)]
-            : null);
+            : null,
+        topic.Remote?.Folder.Name == topic.Name ? null : topic.Remote?.Folder.Name);
 
     private static SortedDictionary<string, string> Sorted(IEnumerable<KeyValuePair<string, string>> pairs) =>
         new(pairs.ToDictionary(), StringComparer.Ordinal);
@@ -134,6 +135,7 @@ public sealed record ClusterManifest(
 /// <param name="RetentionBytes">The same of <c>retention.bytes</c>.</param>
 /// <param name="Id">Its id, by which snapshots and groups know it.</param>
 /// <param name="Logs">What each partition had uploaded; null unless it is tiered.</param>
+/// <param name="FolderName">The name that it had when its folder was made, if it was undeleted under another.</param>
 [method: JsonConstructor]
 public sealed record TopicManifest(
     string Name,
@@ -146,11 +148,13 @@ public sealed record TopicManifest(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     Guid? Id = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    IReadOnlyList<ExpectedLog>? Logs = null)
+    IReadOnlyList<ExpectedLog>? Logs = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    string? FolderName = null)
 {
     /// <summary>Where its objects lie; null unless it is tiered.</summary>
     [JsonIgnore]
-    public RemoteFolder? Folder => FolderId is { } id ? new RemoteFolder(id, Name) : null;
+    public RemoteFolder? Folder => FolderId is { } id ? new RemoteFolder(id, FolderName ?? Name) : null;
 }
 
 [JsonSourceGenerationOptions(

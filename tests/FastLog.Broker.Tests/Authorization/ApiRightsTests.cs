@@ -31,6 +31,9 @@ public sealed class ApiRightsTests(GuardedBroker guarded) : IClassFixture<Guarde
     private static readonly ApiKey[] TestedWithShareGroups =
         [ApiKey.ShareFetch, ApiKey.ShareAcknowledge, ApiKey.ShareGroupDescribe, ApiKey.DeleteShareGroupOffsets];
 
+    // Their topics are deleted ones, named by id: see UndeleteTests of the command line.
+    private static readonly ApiKey[] TestedWithDeletedTopics = [ApiKey.DescribeDeletedTopics, ApiKey.AlterDeletedTopic];
+
     public static TheoryData<string, ApiKey, int> Rows() => RowsWhere(_ => true);
 
     // What is asked as a whole of the cluster could change it; what the rights are about decides nothing there.
@@ -54,7 +57,7 @@ public sealed class ApiRightsTests(GuardedBroker guarded) : IClassFixture<Guarde
 
                 for (var i = 0; i < RightsOf(rights, api).Count; i++)
                 {
-                    if (!TestedWithShareGroups.Contains(api)
+                    if (!TestedWithShareGroups.Concat(TestedWithDeletedTopics).Contains(api)
                         || RightsOf(rights, api)[i].Resource != AclResourceType.Topic)
                     {
                         rows.Add(listener, api, i);

@@ -224,6 +224,9 @@ internal static class ApiSamples
                 moved.Name = Topic;
                 moved.Partitions.Add(0);
                 break;
+            case DescribeDeletedTopicsRequest copies:
+                copies.MetadataOffset = 0;
+                break;
             case CreateAclsRequest acls:
                 acls.Creations.Add();
                 break;

@@ -125,6 +125,8 @@ public sealed class RouterTests : IDisposable
 
     private sealed class FakeNode : IBrokerNode
     {
+        public FastLog.Metadata.Control.IControllerChannel Channel => throw new NotSupportedException();
+
         private readonly Guid _topicId = Guid.NewGuid();
         private long _endOffset;
 

@@ -38,9 +38,9 @@ internal static class TopicRequests
     }
 
     /// <summary>Deletes a topic.</summary>
-    public static void DeleteTopic(this TestClient client, string name)
+    public static void DeleteTopic(this TestClient client, string name, bool purges = false)
     {
-        var request = new DeleteTopicsRequest();
+        var request = new DeleteTopicsRequest { Purges = purges };
         request.Topics.Add().Name = name;
         Assert.Equal(ErrorCode.None, Assert.Single(client.Send(request, 6).Responses).ErrorCode);
     }

@@ -113,13 +113,13 @@ public sealed class ShareGroupTests : QueueTests
     }
 
     [Fact]
-    public void A_deleted_topic_takes_its_state_along()
+    public void A_purged_topic_takes_its_state_along()
     {
         Produce("a");
         var worker = NewWorker();
         worker.Fetch();
         worker.BeginFetch();
-        Client.DeleteTopic("jobs");
+        Client.DeleteTopic("jobs", purges: true);
         Assert.Equal("", worker.EndFetch());
         var summary = new ReadShareGroupStateSummaryRequest { GroupId = "g" };
         summary.Topics.Add(new() { TopicId = TopicId, Partitions = { new() } });

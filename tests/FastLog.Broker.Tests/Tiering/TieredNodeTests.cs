@@ -145,11 +145,11 @@ public sealed class TieredNodeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_deleted_topic_leaves_nothing_in_the_store_or_to_its_namesake()
+    public async Task A_purged_topic_leaves_nothing_in_the_store_or_to_its_namesake()
     {
         Write(1, 2, 3);
         await LeaveDiskAsync();
-        _client.DeleteTopic("t");
+        _client.DeleteTopic("t", purges: true);
         _client.CreateTopic("t", 1, ("remote.storage.enable", "true"), ("local.retention.ms", "1"));
         await Wait.UntilAsync(() => CountObjects("*") == 0);
 

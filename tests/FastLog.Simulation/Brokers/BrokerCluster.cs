@@ -135,7 +135,8 @@ internal sealed class BrokerCluster
     public void ForgetRecords() => _checks.Clear();
 
     public IEnumerable<PartitionImage> PartitionsOn(int brokerId) =>
-        Image.Topics.SelectMany(topic => topic.Partitions.ToArray()).Where(found => found.HasReplica(brokerId));
+        Image.Topics.Concat(Image.Deletions.Restorable.Select(deletion => deletion.Topic!))
+            .SelectMany(topic => topic.Partitions.ToArray()).Where(found => found.HasReplica(brokerId));
 
     /// <summary>Whether each partition of a broker has another replica that serves and stays in sync.</summary>
     public bool CanDoWithout(int brokerId) => Image.Topics.All(topic => Enumerable.Range(0, topic.Partitions.Length)

@@ -67,8 +67,12 @@ internal sealed class OffsetCommitter(SimulatedWorld world, BrokerCluster cluste
         var topic = group.Topics.Add();
         topic.Name = BrokerCluster.Topic;
         topic.PartitionIndexes.Add(0);
+        var topicId = Cluster.Brokers[leading.Leader - 1].Image.FindTopic(BrokerCluster.Topic)?.Id;
         var response = await AskAsync(leading.Leader, request);
+
+        // A coordinator has no offsets for a topic that it takes for deleted.
         if (response?.Groups[0] is not { ErrorCode: ErrorCode.None } found
+            || (!Cluster.Image.Deletions.IsEmpty && Cluster.Image.FindTopic(topicId ?? Guid.Empty) is null)
             || Cluster.LeaderOf(InternalTopics.ConsumerOffsets, 0) != leading)
         {
             return false;

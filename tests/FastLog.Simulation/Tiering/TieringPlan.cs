@@ -73,6 +73,7 @@ internal sealed record TieringPlan
         remote.log.manager.expiration.thread.pool.size={Config.ExpirersCount}
         remote.log.reader.threads={Config.ReadersCount}
         remote.list.offsets.request.timeout.ms={Config.ListOffsetsTimeoutMs}
+        delete.topic.retention.ms=2000
         log.initial.task.delay.ms=100
         log.retention.check.interval.ms=250
         """;

@@ -46,7 +46,7 @@ internal sealed class Caller(BrokerConnection connection, CancellationToken canc
 
     public async Task DeleteAsync(string topic)
     {
-        DeleteTopicsRequest request = new() { TimeoutMs = TimeoutMs };
+        DeleteTopicsRequest request = new() { TimeoutMs = TimeoutMs, Purges = true };
         request.Topics.Add().Name = topic;
         Expect(ErrorCode.None, (await AskAsync(request)).Responses[0].ErrorCode, $"deleting {topic}");
     }

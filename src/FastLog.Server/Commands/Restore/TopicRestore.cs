@@ -119,7 +119,10 @@ internal sealed class TopicRestore(RestoreJob job, NewBrokers brokers, GroupRest
             Math.Max(found.LeaderEpochMax, old.Logs?.Max(log => (int?)log.LeaderEpoch) ?? 0)
                 + RestoredTopic.LeaderEpochMargin,
             job.Contents.NextProducerId + ProducerIdMargin,
-            [.. found.Partitions.Select(chain => chain.Log)]);
+            [.. found.Partitions.Select(chain => chain.Log)])
+        {
+            FolderName = old.FolderName,
+        };
         await job.Admin.CreateTopicAsync(topic, restored.Encode(), !job.Options.Executes, cancellationToken)
             .ConfigureAwait(false);
         foreach (var (index, log) in restored.Logs.Index())

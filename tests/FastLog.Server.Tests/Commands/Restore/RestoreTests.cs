@@ -20,6 +20,23 @@ namespace FastLog.Server.Tests.Commands.Restore;
 public sealed class RestoreTests : LostClusterTests
 {
     [Fact]
+    public async Task A_topic_that_was_undeleted_under_another_name_is_found_in_its_old_folder()
+    {
+        await ReplaceAsync(1, "log.retention.ms=-1");
+        await CreateAsync("t");
+        await WriteAsync("t", 0, 3);
+        await Admin.DeleteTopicAsync("t");
+        await Admin.UndeleteTopicAsync((await Admin.ListDeletedTopicsAsync())[0], "u");
+        var folder = Image.FindTopic("u")!.Remote!.Folder;
+        await ReplaceAsync(1);
+
+        Assert.False((await RestoreAsync(Executing)).HasFailures());
+
+        Assert.Equal(("t", folder), (folder.Name, Image.FindTopic("u")!.Remote!.Folder));
+        Assert.Equal([0, 1], await ReadAsync("u", 1));
+    }
+
+    [Fact]
     public async Task ACluster_comes_back_and_does_so_again_when_it_is_lost_again()
     {
         await ReplaceAsync(1, "log.retention.ms=-1");

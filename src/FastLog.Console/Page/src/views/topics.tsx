@@ -7,6 +7,7 @@ import { go, link, route } from "../route";
 import { rescan } from "../scan";
 import { type ClusterState, countTroubles, type Troubles } from "./cluster";
 import { Configs } from "./configs";
+import { DeletedTopics, RecentUse } from "./deleted";
 import { GroupState } from "./groups";
 import { IcebergTables } from "./iceberg";
 import { CopyBadge, CopyNotice, type Status as MirrorStatus } from "./mirrors";
@@ -75,10 +76,12 @@ function Health({ mirror, ...troubles }: TopicRow) {
 
 export function Topics() {
   const { show, sort } = route().query;
+  if (show === "deleted") return <DeletedTopics />;
   const inTrouble = show && show !== "all";
   return (
     <>
       <Heading title="Topics">
+        <a href={link("topics", { show: "deleted" })}>Deleted topics</a>
         <CreateTopic />
       </Heading>
       <List<TopicRow>
@@ -217,7 +220,8 @@ export function Topic({ id }: { id: string }) {
       >
         {topic && !topic.internal && (
           <Action label="Delete" title={`Delete ${id}`} confirm={id} run={remove}>
-            <p>All its records are deleted on every broker. This cannot be undone.</p>
+            <RecentUse path={path} />
+            <p>Clients lose it at once. You can restore it for as long as Deleted topics lists it.</p>
             {topic.mirror && <p>Mirror {topic.mirror.name} copies it again, unless you exclude it there first.</p>}
           </Action>
         )}

@@ -1,0 +1,64 @@
+using FastLog.Client.Errors;
+using FastLog.Protocol.Messages;
+
+namespace FastLog.Client;
+
+/// <content>Deleted topics that can be restored.</content>
+public sealed partial class AdminClient
+{
+    /// <summary>The deleted topics that the user may describe, the oldest first; none on Kafka.</summary>
+    public Task<IReadOnlyList<DeletedTopic>> ListDeletedTopicsAsync(CancellationToken cancellationToken = default) =>
+        RetryAsync<IReadOnlyList<DeletedTopic>>(
+            AdminErrors.Read,
+            async () =>
+            {
+                var connection = await _cluster.ControllerAsync(cancellationToken).ConfigureAwait(false);
+                var request = new DescribeDeletedTopicsRequest();
+                var response = connection.Supports(request.ApiKey, 0)
+                    ? await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false)
+                    : new();
+                ThrowOnError(response.ErrorCode, "deleted topics", null);
+                return
+                [
+                    .. response.Topics.Select(topic => new DeletedTopic(
+                        topic.Name,
+                        topic.TopicId,
+                        topic.PartitionsCount,
+                        topic.ReplicationFactor,
+                        topic.SizeInBytes,
+                        topic.DeletedMs,
+                        topic.ExpiresMs,
+                        topic.Problem)),
+                ];
+            },
+            cancellationToken);
+
+    /// <summary>Restores a deleted topic with its records, its configs and the positions of its groups.</summary>
+    /// <param name="topic">The topic, from <see cref="ListDeletedTopicsAsync"/>.</param>
+    /// <param name="newName">The name that it gets; null for the one that it had.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    /// <returns>The topic's new id.</returns>
+    /// <exception cref="KafkaException">TopicAlreadyExists; InvalidReplicaAssignment if no running broker has a
+    /// complete replica of some partition; ...</exception>
+    public async Task<Guid> UndeleteTopicAsync(
+        DeletedTopic topic, string? newName = null, CancellationToken cancellationToken = default) =>
+        (await AlterDeletedAsync(topic, new() { NewName = newName }, cancellationToken).ConfigureAwait(false))
+        .NewTopicId;
+
+    /// <summary>Erases a deleted topic, so that it cannot be restored any more.</summary>
+    /// <exception cref="KafkaException">UnknownTopicId, TopicAuthorizationFailed, ...</exception>
+    public Task PurgeDeletedTopicAsync(DeletedTopic topic, CancellationToken cancellationToken = default) =>
+        AlterDeletedAsync(topic, new() { Purges = true }, cancellationToken);
+
+    private Task<AlterDeletedTopicResponse> AlterDeletedAsync(
+        DeletedTopic topic, AlterDeletedTopicRequest request, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(topic);
+        (request.TopicId, request.TimeoutMs) = (topic.Id, _options.RequestTimeoutMs);
+        return ChangeAsync(
+            request,
+            static answer => (answer.ErrorCode, answer.ErrorMessage),
+            $"deleted topic {topic.Name}",
+            cancellationToken);
+    }
+}

@@ -1,0 +1,88 @@
+using FastLog.Client;
+using FastLog.Operations.Groups;
+
+namespace FastLog.Operations.Usage;
+
+/// <summary>Who has lately used a topic, for somebody who is about to delete it.</summary>
+public static class TopicUsers
+{
+    private const int NamedMax = 5;
+
+    /// <summary>A line for each finding, as far as the user may see it and the cluster answers.</summary>
+    /// <exception cref="KafkaException">The topic is unknown, or the user may not describe it.</exception>
+    public static async Task<List<string>> DescribeAsync(
+        AdminClient admin, string topic, CancellationToken cancellationToken)
+    {
+        var metadata = await admin.DescribeTopicAsync(topic, cancellationToken).ConfigureAwait(false);
+        var parts = await Task.WhenAll(
+            OrSayAsync("its clients", ClientsAsync(admin, topic, cancellationToken)),
+            OrSayAsync("its producers", ProducersAsync(admin, metadata, cancellationToken)),
+            OrSayAsync("its groups", GroupsAsync(admin, topic, cancellationToken))).ConfigureAwait(false);
+        return [.. parts.SelectMany(lines => lines)];
+    }
+
+    // That one question fails must not pass for "nobody uses it".
+    private static async Task<IEnumerable<string>> OrSayAsync(string subject, Task<IEnumerable<string>> lines)
+    {
+        try
+        {
+            return await lines.ConfigureAwait(false);
+        }
+        catch (KafkaException e)
+        {
+            return [$"{subject} are not known: {e.Message}"];
+        }
+    }
+
+    private static async Task<IEnumerable<string>> ClientsAsync(
+        AdminClient admin, string topic, CancellationToken cancellationToken)
+    {
+        var query = new UsageQuery(UsageGrouping.Client, Seconds: 60, Topic: topic);
+        var clients = await ClusterUsage.ReadAsync(admin, query, cancellationToken).ConfigureAwait(false);
+        var topics = await ClusterUsage.ReadAsync(admin, query with { By = UsageGrouping.Topic }, cancellationToken)
+            .ConfigureAwait(false);
+        return
+        [
+            .. When("last written", topics.Rows.Max(row => row.LastWrittenMs)),
+            .. When("last read", topics.Rows.Max(row => row.LastReadMs)),
+            .. Name("written in the last minute by", clients.Rows.Where(row => row.BytesInPerSecond > 0).Select(Who)),
+            .. Name("read in the last minute by", clients.Rows.Where(row => row.BytesOutPerSecond > 0).Select(Who)),
+        ];
+
+        static string Who(UsageRow row) => $"{row.ClientId} ({row.User} at {row.Host})";
+
+        static string[] When(string what, long? unixMs) => unixMs is { } ms ? [$"{what} at {TimeText.Show(ms)}"] : [];
+    }
+
+    private static async Task<IEnumerable<string>> ProducersAsync(
+        AdminClient admin, TopicMetadata topic, CancellationToken cancellationToken)
+    {
+        var led = topic.Partitions.Where(one => one.LeaderId >= 0)
+            .Select(one => new TopicAndPartition(topic.Name, one.Index)).ToList();
+        var producers = await admin.DescribeProducersAsync(led, null, cancellationToken).ConfigureAwait(false);
+        return Name(
+            "known producers:",
+            from producer in producers
+            group producer by producer.ProducerId into same
+            let lastMs = same.Max(one => one.LastTimestampMs)
+            orderby lastMs descending
+            select same.Any(one => one.TransactionStartOffset is not null) ? $"{same.Key} (in a transaction)"
+                : lastMs >= 0 ? $"{same.Key} (last record of {TimeText.Show(lastMs)})"
+                : $"{same.Key}");
+    }
+
+    private static async Task<IEnumerable<string>> GroupsAsync(
+        AdminClient admin, string topic, CancellationToken cancellationToken) => Name(
+        "groups:",
+        from surveyed in await GroupSurvey.ReadAsync(admin, cancellationToken).ConfigureAwait(false)
+        where surveyed.Topics.ContainsKey(topic)
+        orderby surveyed.Group.State == "Empty"
+        select $"{surveyed.Group.GroupId} ({surveyed.Group.State})");
+
+    private static string[] Name(string lead, IEnumerable<string> names)
+    {
+        var all = names.ToList();
+        var more = all.Count > NamedMax ? $" and {all.Count - NamedMax} more" : "";
+        return all is [] ? [] : [$"{lead} {string.Join(", ", all.Take(NamedMax))}{more}"];
+    }
+}

@@ -1,0 +1,26 @@
+using System.CommandLine;
+using FastLog.Server.Commands.Output;
+
+namespace FastLog.Server.Commands.Topics;
+
+/// <summary>The question before a deletion. Only a person at a terminal is asked, so scripts run as ever.</summary>
+internal static class Confirmation
+{
+    public static Option<bool> Yes() => new("--yes", "-y") { Description = "Do not ask at a terminal." };
+
+    public static bool IsNeeded(ParseResult parsed, Option<bool> yes) =>
+        !parsed.GetValue(yes) && !Console.IsInputRedirected && !Console.IsErrorRedirected;
+
+    /// <summary>Shows some lines, and asks. Anything but a yes is a no.</summary>
+    public static async Task<bool> AskAsync(
+        IEnumerable<string> lines, string question, CancellationToken cancellationToken)
+    {
+        var text = string.Join(Environment.NewLine, lines.Append($"{question} [y/N] ").Select(ShownText.Of));
+        await Console.Error.WriteAsync(text).ConfigureAwait(false);
+
+        // Reading the terminal cannot be cancelled, and Ctrl-C must end the command.
+        var answer = await Task.Run(Console.ReadLine, cancellationToken).WaitAsync(cancellationToken)
+            .ConfigureAwait(false);
+        return answer?.Trim().ToUpperInvariant() is "Y" or "YES";
+    }
+}

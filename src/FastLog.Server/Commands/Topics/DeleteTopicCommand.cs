@@ -1,0 +1,89 @@
+using System.CommandLine;
+using FastLog.Client;
+using FastLog.Operations;
+using FastLog.Operations.Usage;
+using FastLog.Server.Commands.Output;
+
+namespace FastLog.Server.Commands.Topics;
+
+/// <summary><c>fastlog topic delete</c>.</summary>
+internal static class DeleteTopicCommand
+{
+    public static Command Create()
+    {
+        var (names, yes) = (SeveralNames.Argument("name", "The topics."), Confirmation.Yes());
+        var purge = new Option<bool>("--purge") { Description = "Erase them at once: they cannot be restored." };
+        var command = new Command("delete", "Delete topics. At a terminal, show who has lately used them, and ask.")
+        {
+            names, purge, yes, ForceOption.Create(), ClientCommand.BootstrapServer(),
+        };
+        command.SetRun(async (parsed, cancellationToken) =>
+        {
+            await using var admin = ClientCommand.Connect(parsed);
+            var mirrors = await TopicMirrors.ReadNamesAsync(admin, cancellationToken).ConfigureAwait(false);
+            var (purges, wasDeclined) = (parsed.GetValue(purge), false);
+            HashSet<string> deleted = [];
+            var earlier = await ListKeptAsync(admin, cancellationToken).ConfigureAwait(false);
+            var exitCode = await SeveralNames.ForEachAsync(parsed, names, DeleteAsync, cancellationToken)
+                .ConfigureAwait(false);
+            var kept = deleted.Count == 0 ? [] : await ListKeptAsync(admin, cancellationToken).ConfigureAwait(false);
+            Notices.Tell(kept.ExceptBy(earlier.Select(topic => topic.Id), topic => topic.Id)
+                .Where(topic => deleted.Contains(topic.Name))
+                .Select(topic => topic.Problem is null
+                    ? $"'fastlog topic undelete {topic.Name}' restores it until {TimeText.Show(topic.ExpiresMs)}"
+                    : $"topic {topic.Name} cannot be restored now: {topic.Problem}"));
+            return wasDeclined ? CommandLine.FailedExitCode : exitCode;
+
+            async Task DeleteAsync(string name)
+            {
+                ForceOption.Protect(parsed, name);
+                if (purges && earlier.Any(topic => topic.Name == name))
+                {
+                    Notices.Tell([$"a topic {name} that was deleted earlier stays: 'fastlog topic purge' erases it"]);
+                }
+
+                if (Confirmation.IsNeeded(parsed, yes)
+                    && !await AskAsync(admin, name, purges, cancellationToken).ConfigureAwait(false))
+                {
+                    wasDeclined = true;
+                    return;
+                }
+
+                await (purges ? admin.PurgeTopicAsync(name, cancellationToken)
+                    : admin.DeleteTopicAsync(name, cancellationToken)).ConfigureAwait(false);
+                deleted.Add(name);
+                Console.WriteLine($"deleted topic {name}");
+                if (mirrors.TryGetValue(name, out var mirror))
+                {
+                    Notices.Tell([$"mirror {mirror} will create and copy topic {name} again, "
+                        + "unless you exclude the topic from the mirror"]);
+                }
+            }
+        });
+        return command;
+    }
+
+    private static async Task<bool> AskAsync(
+        AdminClient admin, string name, bool purges, CancellationToken cancellationToken)
+    {
+        var lines = await TopicUsers.DescribeAsync(admin, name, cancellationToken).ConfigureAwait(false);
+        return await Confirmation.AskAsync(
+            [$"topic {name}:", .. lines.DefaultIfEmpty("no recent use was found").Select(line => $"  {line}")],
+            purges ? $"Erase topic {name} for good?" : $"Delete topic {name}?",
+            cancellationToken).ConfigureAwait(false);
+    }
+
+    // It only adds notices, so its failure neither stops a deletion nor makes one look failed.
+    private static async Task<IReadOnlyList<DeletedTopic>> ListKeptAsync(
+        AdminClient admin, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await admin.ListDeletedTopicsAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (KafkaException)
+        {
+            return [];
+        }
+    }
+}

@@ -1,0 +1,119 @@
+using FastLog.Metadata.Control;
+using FastLog.Metadata.Images;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+
+namespace FastLog.Metadata.Tests.Control;
+
+public sealed class UndeleteTests
+{
+    private const long DayMs = 86_400_000;
+
+    private readonly TestCluster _cluster = new(brokers: 0);
+    private readonly Guid _id;
+
+    public UndeleteTests()
+    {
+        foreach (var id in new[] { 1, 2, 3 })
+        {
+            _cluster.Register(TestCluster.Registration(id) with { Features = [Deletions.Feature] });
+        }
+
+        _id = _cluster
+            .Create(new() { Name = "t", Assignments = [new(0, [1, 2, 3])], Configs = [new("retention.ms", "5")] })
+            .TopicId;
+    }
+
+    private MetadataImage Image => _cluster.Image;
+
+    // Each copy is "broker:end:trust". Brokers 1 and 2 were in sync, and 10 records are known to be committed.
+    [Theory]
+    [InlineData("1:10:2 2:12:2 3:4:2", "2 1")]
+    [InlineData("2:10:2", "2")]
+    [InlineData("3:12:2", "")]
+    [InlineData("1:9:2", "")]
+    [InlineData("1:10:1", "")]
+    [InlineData("1:10:1 2:11:0", "2")]
+    [InlineData("1:10:1 2:10:1", "1 2")]
+    public void Only_a_copy_that_had_every_committed_record_counts(string copies, string chosen)
+    {
+        var partition = Image.FindPartition("t", 0)! with { Isr = [1, 2] };
+        var reported = copies.Split(' ').Select(copy => Array.ConvertAll(copy.Split(':'), sbyte.Parse)).Select(copy =>
+            new ReportedCopy(copy[0], 0, new() { EndOffset = copy[1], HighWatermark = 10, Trust = copy[2] }));
+
+        var complete = new CompleteCopies(Image, new("t", _id, [partition], TopicImage.NoOverrides), reported);
+
+        Assert.Equal(chosen, string.Join(' ', complete.ByPartition[0].Select(copy => copy.BrokerId)));
+        Assert.Equal(chosen == "" ? "no running broker has a complete replica of t-0" : null, complete.Problem);
+    }
+
+    [Fact]
+    public void A_snapshot_keeps_deletions_in_records_that_other_nodes_skip()
+    {
+        Delete();
+        var end = new EndDeletedTransactionRequest { TopicId = _id, ProducerId = 7, IsCommitted = true };
+        _cluster.Apply(ControllerState.EndDeletedTransaction(Image, end).Records);
+        var heirId = Restore("u").NewTopicId;
+        Delete("u");
+
+        var records = ImageRecords.Of(Image);
+        var draft = new MetadataDraft(MetadataImage.Empty(Image.ClusterId));
+        draft.ApplySnapshot([.. MetadataCodec.Encode(records).Select(MetadataCodec.Decode)], 100, epoch: 1);
+        var deletions = draft.ToDelta().After.Deletions;
+
+        Assert.DoesNotContain(records, one => one.Record is TopicRecord or ConfigRecord or PartitionRecord);
+        var kept = Assert.Single(deletions.Restorable);
+        Assert.Equal(("u", heirId, 1 + DayMs), (kept.Name, kept.Id, kept.ExpiresMs));
+        Assert.Equal("5", kept.Topic!.Overrides["retention.ms"]);
+        Assert.True(kept.Topic.FindPartition(0) is { Leader: 2, LeaderEpoch: 1, Isr: [2], Replicas: [1, 2, 3] });
+        var first = Assert.Single(deletions.Before(heirId));
+        Assert.True(first is { Name: "t", FirstEpochs: [1] } && first.Ends[7].IsCommitted);
+    }
+
+    [Fact]
+    public void A_node_that_keeps_nothing_ends_what_is_kept_and_all_keeping()
+    {
+        Delete();
+
+        _cluster.StartBroker(3);
+
+        Assert.Equal([_id], _cluster.LastDelta!.ErasedTopicIds);
+        Assert.Equal(ErrorCode.UnknownTopicId, Restore("t").ErrorCode);
+        Assert.Equal(0, _cluster.State.KeepingMsIn(Image, _ => true));
+    }
+
+    [Fact]
+    public void A_topic_is_purged_when_its_day_is_over()
+    {
+        Delete();
+
+        Assert.Empty(_cluster.State.PurgeExpired(Image, DayMs).Records);
+        _cluster.Apply(_cluster.State.PurgeExpired(Image, 1 + DayMs).Records);
+
+        Assert.True(Image.Deletions.IsEmpty);
+    }
+
+    [Fact]
+    public void A_report_of_a_broker_that_has_restarted_since_restores_nothing()
+    {
+        Delete();
+
+        Assert.Equal(ErrorCode.ReplicaNotAvailable, Restore("t", brokerEpoch: 99).ErrorCode);
+        Assert.Equal(ErrorCode.InvalidTopicException, Restore(InternalTopics.ConsumerOffsets).ErrorCode);
+        Assert.Equal(0, Image.TopicsCount);
+    }
+
+    private void Delete(string name = "t") => _cluster.Apply(_cluster.State
+        .DeleteTopics(Image, [new(name, Guid.Empty)], null, unixMs: 1, _cluster.State.KeepingMsIn(Image, _ => true))
+        .Records);
+
+    private AlterDeletedTopicResponse Restore(string name, long? brokerEpoch = null)
+    {
+        var (request, broker) = (new AlterDeletedTopicRequest { TopicId = _id, NewName = name }, Image.FindBroker(2)!);
+        request.Partitions.Add().Replicas.Add(
+            new() { BrokerId = 2, BrokerEpoch = brokerEpoch ?? broker.Epoch, DirectoryId = broker.LogDirectoryIds[0] });
+        var decision = _cluster.State.AlterDeletedTopic(Image, request);
+        _cluster.Apply(decision.Records);
+        return decision.Result;
+    }
+}

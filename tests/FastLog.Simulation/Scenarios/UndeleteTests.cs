@@ -1,0 +1,261 @@
+using FastLog.Metadata.Images;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+using FastLog.Simulation.Brokers;
+using FastLog.Storage;
+using FastLog.Storage.Transactions;
+
+namespace FastLog.Simulation.Scenarios;
+
+/// <summary>A deleted topic comes back with all that was acknowledged, or not at all.</summary>
+public sealed class UndeleteTests
+{
+    private const string Topic = BrokerCluster.Topic;
+
+    [Fact]
+    public void Records_and_offsets_return_although_a_new_topic_has_had_the_name() =>
+        Scenario.Run(Plans.Brokers(3) with { HasGroup = true }, s =>
+        {
+            s.StartCluster();
+            s.Write(5);
+            s.CommitOffset(3);
+
+            var id = s.Delete();
+            s.CreateTopic(Topic, [1, 2, 3]);
+            s.Await(() => s.AskGroupOffset(1) == (ErrorCode.None, -1));
+            s.CommitOffset(99);
+            s.Expect(s.TryUndelete(id).ErrorCode == ErrorCode.TopicAlreadyExists);
+            s.Delete();
+            s.CutPower(1, 2, 3, 101);
+            s.Start(101, 1, 2, 3);
+            Array.ForEach([1, 2, 3], s.HangUp);
+            s.Undelete(id);
+
+            s.Await(() => s.Cluster.LeaderOf(InternalTopics.ConsumerOffsets, 0) is var (coordinator, _)
+                && s.AskGroupOffset(coordinator) is (ErrorCode.None, var offset)
+                && (offset == 3 ? true : throw s.World.Fail($"the group is at {offset}")));
+            s.Await(() => s.HighWatermarkOf(s.Partition.Leader) == 5);
+            s.ExpectServed(s.Partition.Leader, [0, 1, 2, 3, 4]);
+        });
+
+    [Fact]
+    public void A_replica_that_had_fallen_behind_never_brings_the_topic_back() => Scenario.Run(Plans.Brokers(2), s =>
+    {
+        s.StartCluster();
+        s.Write(2);
+        s.Stop(2);
+        s.AwaitLeader(1, inSync: [1]);
+        s.Write(3);
+        s.Kill(1);
+        var id = s.Delete();
+        s.Start(2);
+
+        s.Expect(s.TryUndelete(id, brokerId: 2).ErrorMessage is { } why
+            && why.Contains("of t-0; start broker 1", StringComparison.Ordinal));
+
+        s.Start(1);
+        s.Undelete(id, brokerId: 2);
+        s.ExpectRecovery();
+    });
+
+    [Fact]
+    public void A_broker_that_misses_deletion_and_restore_goes_on_from_its_log() => Scenario.Run(Plans.Brokers(3), s =>
+    {
+        s.StartCluster();
+        s.Write(4);
+        s.CutPower(3);
+        s.AwaitLeader(1, inSync: [1, 2]);
+        s.Undelete(s.Delete(), newName: "other");
+        s.Undelete(s.Delete("other"));
+        s.Write(1);
+
+        s.Separate(3, from: [1]);
+        s.Start(3);
+        s.Await(() => s.LogOf(3)?.LogEndOffset == 4);
+        s.Heal();
+        s.ExpectRecovery();
+    });
+
+    [Fact]
+    public void A_crash_at_any_step_of_keeping_or_restoring_loses_nothing() =>
+        Scenario.Run(Plans.Brokers(1) with { CommitJournalBytes = 64 * 1024 }, s =>
+        {
+            s.StartCluster();
+            for (var (steps, hasCrashed) = (0, true); hasCrashed; steps += LongRun.Choose(2, whenLong: 1))
+            {
+                s.Write(1);
+                s.Node(1).Disk.StepsToCrash = steps;
+                var id = s.Delete();
+                hasCrashed = Restart(s, () => s.Keeps(1, id));
+                s.Node(1).Disk.StepsToCrash = steps;
+                _ = s.SendAsync(1, new AlterDeletedTopicRequest { TopicId = id });
+                hasCrashed |= Restart(s, () => s.LogOf(1) is not null);
+                if (s.Cluster.Image.Deletions.Restorable is not [])
+                {
+                    s.Undelete(id);
+                }
+
+                s.AwaitLeader(1, inSync: [1]);
+            }
+
+            s.ExpectRecovery();
+        });
+
+    [Fact]
+    public void The_oldest_topic_gives_way_before_the_disk_is_short_and_is_then_refused() =>
+        Scenario.Run(Plans.Brokers(1), s =>
+        {
+            s.StartCluster();
+            s.Write(2);
+            var old = s.Delete();
+            s.CreateTopic(Topic, [1]);
+            s.Await(() => s.LogOf(1)?.LogEndOffset == 0);
+            s.Cluster.ForgetRecords();
+            s.Write(2);
+            var recent = s.Delete();
+            s.Await(() => s.Keeps(1, old) && s.Keeps(1, recent));
+
+            // A large file stands for records, which would take long to write.
+            var (disk, kept) = (s.Node(1).Disk, s.Node(1).Replicas!.Directories[0].Kept);
+            var log = kept.Of(old)[0];
+            s.Expect(kept.TryTake(log) && kept.TryAdd(log with { SizeInBytes = 20 << 20 }));
+            disk.WriteAll($"{kept.PathOf(log)}/large", new byte[20 << 20]);
+            disk.WriteAll($"{NodeMachine.Root}/other", new byte[60 << 20]);
+            disk.CapacityBytes = disk.UsedBytes() + (12 << 20);
+
+            s.Await(() => !s.Keeps(1, old), withinMs: 2_000);
+            s.Expect(s.TryUndelete(old).ErrorMessage!.Contains("replica of t-0", StringComparison.Ordinal));
+            s.Undelete(recent);
+            s.ExpectRecovery();
+        });
+
+    [Fact]
+    public void A_replica_whose_kept_log_is_gone_is_lost_and_not_empty() => Scenario.Run(Plans.Brokers(2), s =>
+    {
+        s.StartCluster();
+        s.Write(3);
+        var id = s.Delete();
+        s.Await(() => s.Keeps(1, id) && s.Keeps(2, id));
+
+        // It goes after broker 1 has reported it.
+        var (disk, kept) = (s.Node(1).Disk, s.Node(1).Replicas!.Directories[0].Kept);
+        disk.CapacityBytes = 1L << 40;
+        s.Hang(101, durationMs: 500);
+        _ = s.SendAsync(2, new AlterDeletedTopicRequest { TopicId = id });
+        s.Wait(300);
+        disk.DeleteDirectory(kept.PathOf(kept.Of(id)[0]));
+
+        s.Await(() => s.HasEvent("the kept log of the restored t-0 is gone"));
+        s.ExpectRecovery();
+    });
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    [InlineData(true, true)]
+    [InlineData(false, true)]
+    public void An_open_transaction_ends_as_its_producer_says(bool commits, bool endsAfterRestore) =>
+        Scenario.Run(Plans.Brokers(1), s =>
+        {
+            s.StartCluster();
+            s.Cluster.CreateTopic(InternalTopics.TransactionState, 1);
+            var init = new InitProducerIdRequest { TransactionalId = "x", TransactionTimeoutMs = 60_000 };
+            var producer = new InitProducerIdResponse();
+            s.Await(() => (producer = s.Ask(1, init)).ErrorCode == ErrorCode.None);
+            var batch = TestBatches.Make(
+                producerId: producer.ProducerId, producerEpoch: 0, baseSequence: 0, isTransactional: true);
+            s.Expect(Produce(s, batch, "x").ErrorCode == ErrorCode.None);
+
+            // The new topic of the old name takes the marker.
+            var id = s.Delete();
+            s.CreateTopic(Topic, [1]);
+            if (endsAfterRestore)
+            {
+                s.Undelete(id, newName: "back");
+            }
+
+            var end = new EndTxnRequest { TransactionalId = "x", Committed = commits };
+            end.ProducerId = producer.ProducerId;
+            s.Expect(s.Ask(1, end).ErrorCode == ErrorCode.None);
+            s.Await(() => s.Cluster.Image.Deletions.Find(id)!.Ends.Count == 1);
+            if (!endsAfterRestore)
+            {
+                s.Kill(1);
+                s.Start(1);
+                s.Undelete(id, newName: "back");
+            }
+
+            var restored = s.Node(1).Replicas!.Find("back", 0)!;
+            s.Await(() => restored.LastStableOffset >= 2);
+            List<AbortedTransaction> aborted = [];
+            restored.Log.AbortedTransactions(0, 2, aborted);
+            s.Expect(aborted.Count == (commits ? 0 : 1));
+        });
+
+    [Fact]
+    public void A_producer_may_repeat_a_batch_or_begin_again_with_sequence_0() => Scenario.Run(Plans.Brokers(1), s =>
+    {
+        s.StartCluster();
+        Send(sequence: 0, timestampMs: 1);
+        Send(sequence: 1, timestampMs: 2);
+        s.Undelete(s.Delete());
+
+        s.Expect(Send(sequence: 1, timestampMs: 2) == 1);
+        s.Expect(Send(sequence: 0, timestampMs: 3) == 2);
+        s.Expect(Send(sequence: 1, timestampMs: 4) == 3);
+        s.Expect(Send(sequence: 1, timestampMs: 4) == 3);
+        s.Expect(Send(sequence: 5, timestampMs: 5) == -1);
+
+        long Send(int sequence, long timestampMs) => Produce(
+            s, TestBatches.Make(timestampMs: timestampMs, producerId: 7, producerEpoch: 0, baseSequence: sequence))
+            .BaseOffset;
+    });
+
+    [Fact]
+    public void Tiered_history_stays_until_the_topic_expires() => Scenario.Run(
+        TieredPlans.Brokers(1, localRetentionMs: 1) with { Properties = "delete.topic.retention.ms=20000" },
+        s =>
+        {
+            s.StartTieredCluster();
+            s.WriteAndUpload(3);
+            s.Await(() => s.LogOf(1)!.LogStartOffset == 3);
+            var prefix = s.Uploads.Folder.Prefix;
+
+            var id = s.Delete();
+            s.Wait(10_000);
+            s.Undelete(id);
+            s.ExpectServed(1, [0, 1, 2]);
+
+            id = s.Delete();
+            s.ExpectFor(15_000, () => s.Cluster.Image.RetiredFolders.Count == 1);
+            s.Expect(s.Store.List(prefix, after: null).Count > 0);
+            s.Await(() => s.Cluster.Image is { RetiredFolders: [], Deletions.IsEmpty: true } && !s.Keeps(1, id));
+            s.Expect(s.Store.List(prefix, after: null).Count == 0);
+        });
+
+    // Returns whether the broker crashed before a condition held.
+    private static bool Restart(Scenario s, Func<bool> isDone)
+    {
+        s.Await(() => !s.Node(1).IsServing || s.Node(1).Disk.HasStopped || isDone());
+        s.Node(1).Disk.StepsToCrash = -1;
+        s.Wait(10);
+        if (s.Node(1).IsUp)
+        {
+            return false;
+        }
+
+        s.Start(1);
+        s.HangUp(1);
+        return true;
+    }
+
+    private static ProduceResponse.PartitionProduceResponse Produce(
+        Scenario s, byte[] batch, string? transaction = null)
+    {
+        var request = new ProduceRequest { Acks = -1, TimeoutMs = 1_000, TransactionalId = transaction };
+        var topic = request.TopicData.Add();
+        topic.Name = Topic;
+        topic.PartitionData.Add().Records = new RecordsField(batch);
+        return s.Ask(1, request).Responses[0].PartitionResponses[0];
+    }
+}
