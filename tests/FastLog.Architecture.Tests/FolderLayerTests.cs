@@ -22,7 +22,7 @@ public sealed class FolderLayerTests
         + " < Capacity < . < KafkaNames";
 
     private const string Broker = "Loggers Memory < Requests Authentication Authorization Quotas Racks Usage"
-        + " < Forwarding < Topics Delayed FetchSessions < Configs Fetching Replicas Telemetry < Coordinators"
+        + " < Changes Forwarding < Topics Delayed FetchSessions < Configs Fetching Replicas Telemetry < Coordinators"
         + " < Schemas < Groups Shares Lag History < Producers Transactions < Streams"
         + " < Listeners KafkaNames Mirrors Nodes < .";
 

@@ -1,7 +1,9 @@
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Changes;
 using FastLog.Broker.Requests;
 using FastLog.Broker.Shares;
 using FastLog.Coordination;
+using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security.Authorization;
@@ -9,7 +11,7 @@ using FastLog.Security.Authorization;
 namespace FastLog.Broker.Groups;
 
 /// <summary>DeleteGroups: groups without members, with their offsets.</summary>
-internal sealed class DeleteGroupsHandler(GroupCoordinator groups, ShareGroups shareGroups)
+internal sealed class DeleteGroupsHandler(GroupCoordinator groups, ShareGroups shareGroups, ChangeReporter changes)
     : RequestHandler<DeleteGroupsRequest, DeleteGroupsResponse>
 {
     internal override async ValueTask<DeleteGroupsResponse> HandleAsync(RequestContext context, DeleteGroupsRequest request)
@@ -21,6 +23,9 @@ internal sealed class DeleteGroupsHandler(GroupCoordinator groups, ShareGroups s
             response.Results.Add(result);
         }
 
+        var made = response.Results.Where(result => result.ErrorCode == ErrorCode.None)
+            .Select(result => new Change(ChangeKinds.GroupDeleted, Change.GroupType, result.GroupId, []));
+        await changes.ReportAsync(context, made).ConfigureAwait(false);
         return response;
     }
 

@@ -30,7 +30,7 @@ internal static class GroupApis
         Api.OfBrokers(
             ApiKey.OffsetCommit,
             Parts(Group(Read), Topic(Read)),
-            broker => new OffsetCommitHandler(broker.Coordinators.Groups, () => broker.View.Image)),
+            broker => new OffsetCommitHandler(broker.Coordinators.Groups, () => broker.View.Image, broker.Changes)),
         Api.OfBrokers(
             ApiKey.OffsetFetch,
             Parts(Group(Describe), Topic(Describe)),
@@ -38,7 +38,7 @@ internal static class GroupApis
         Api.OfBrokers(
             ApiKey.OffsetDelete,
             Parts(Group(Delete), Topic(Read)),
-            broker => new OffsetDeleteHandler(broker.Coordinators.Groups)),
+            broker => new OffsetDeleteHandler(broker.Coordinators.Groups, broker.Changes)),
         Api.OfBrokers(
             ApiKey.ListGroups,
             Parts(Group(Describe, Describe)),
@@ -54,6 +54,7 @@ internal static class GroupApis
         Api.OfBrokers(
             ApiKey.DeleteGroups,
             Parts(Group(Delete)),
-            broker => new DeleteGroupsHandler(broker.Coordinators.Groups, broker.Coordinators.Shares.Groups)),
+            broker => new DeleteGroupsHandler(
+                broker.Coordinators.Groups, broker.Coordinators.Shares.Groups, broker.Changes)),
     ];
 }

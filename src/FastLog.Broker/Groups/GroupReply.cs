@@ -12,6 +12,8 @@ internal sealed class GroupReply<TResponse>(RequestContext context)
 {
     private int _isGiven;
 
+    public RequestContext Context => context;
+
     public void Give(TResponse response)
     {
         if (Interlocked.Exchange(ref _isGiven, 1) == 0)

@@ -1,7 +1,9 @@
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Changes;
 using FastLog.Broker.Requests;
 using FastLog.Coordination;
 using FastLog.Coordination.Runtime;
+using FastLog.Metadata.Images;
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Security.Authorization;
@@ -12,7 +14,9 @@ namespace FastLog.Broker.Groups;
 /// A handler of requests about one group: gives them to the shard that keeps the group, in the order in which they came,
 /// and answers when the shard does.
 /// </summary>
-internal abstract class GroupRequestHandler<TRequest, TResponse>(GroupCoordinator groups) : RequestHandler
+internal abstract class GroupRequestHandler<TRequest, TResponse>(
+    GroupCoordinator groups, ChangeReporter? changes = null)
+    : RequestHandler
     where TRequest : class, IRequest<TResponse>, new()
     where TResponse : class, IResponse, new()
 {
@@ -44,7 +48,8 @@ internal abstract class GroupRequestHandler<TRequest, TResponse>(GroupCoordinato
         };
         var hasRun = groups.Shards.RunOrQueue(
             GroupOf(request),
-            (shard, turn) => Decide(shard, turn.Within(room), origin, request, give),
+            (shard, turn) => Decide(
+                shard, turn.Within(room), origin, request, Reporting(reply.Context, shard, turn, request, give)),
             error => give(Fail(request, error, origin.ApiVersion)));
         if (!hasRun)
         {
@@ -76,6 +81,11 @@ internal abstract class GroupRequestHandler<TRequest, TResponse>(GroupCoordinato
     /// <summary>The group that the request is about.</summary>
     protected abstract string GroupOf(TRequest request);
 
+    /// <summary>Asked just before the shard decides.</summary>
+    /// <returns>Gives the entries of the history from the answer; null for a request that makes none.</returns>
+    protected virtual Func<TResponse, IEnumerable<Change>>? FindChanges(
+        in RequestContext context, GroupShard shard, Turn turn, TRequest request) => null;
+
     /// <summary>Has the shard decide.</summary>
     protected abstract void Decide(
         GroupShard shard, Turn turn, RequestOrigin origin, TRequest request, Action<TResponse> reply);
@@ -87,5 +97,28 @@ internal abstract class GroupRequestHandler<TRequest, TResponse>(GroupCoordinato
     /// <summary>Copies the byte fields of a request that may wait: they refer to the frame, which is gone by then.</summary>
     protected virtual void Keep(TRequest request)
     {
+    }
+
+    private Action<TResponse> Reporting(
+        in RequestContext context, GroupShard shard, Turn turn, TRequest request, Action<TResponse> give) =>
+        FindChanges(context, shard, turn, request) is { } changesIn ? Reporting(context.Author, changesIn, give) : give;
+
+    // A method of its own, so that only requests that change something pay for the closure.
+    private Action<TResponse> Reporting(
+        Author author, Func<TResponse, IEnumerable<Change>> changesIn, Action<TResponse> give)
+    {
+        return response => _ = GiveLaterAsync(response);
+
+        async Task GiveLaterAsync(TResponse response)
+        {
+            try
+            {
+                await changes!.ReportAsync(author, changesIn(response)).ConfigureAwait(false);
+            }
+            finally
+            {
+                give(response);
+            }
+        }
     }
 }

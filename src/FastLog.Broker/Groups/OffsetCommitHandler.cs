@@ -1,4 +1,5 @@
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Changes;
 using FastLog.Broker.Requests;
 using FastLog.Coordination;
 using FastLog.Coordination.Runtime;
@@ -10,9 +11,11 @@ using FastLog.Security.Authorization;
 namespace FastLog.Broker.Groups;
 
 /// <summary>OffsetCommit: answered when the offsets are on disk.</summary>
-internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<MetadataImage> image)
-    : GroupRequestHandler<OffsetCommitRequest, OffsetCommitResponse>(groups)
+internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<MetadataImage> image, ChangeReporter changes)
+    : GroupRequestHandler<OffsetCommitRequest, OffsetCommitResponse>(groups, changes)
 {
+    private readonly OffsetResets _resets = new();
+
     // After its turn only the answer of a commit waits, which holds nothing of the request but strings.
     protected override OffsetCommitRequest Rent(in RequestContext context) => context.State.OffsetCommit;
 
@@ -49,6 +52,10 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
         var refusals = forbidden.ErrorResponse(ErrorCode.TopicAuthorizationFailed, version);
         return response => response.Topics.AddRange(refusals.Topics.AsSpan());
     }
+
+    protected override Func<OffsetCommitResponse, IEnumerable<Change>>? FindChanges(
+        in RequestContext context, GroupShard shard, Turn turn, OffsetCommitRequest request) =>
+        _resets.Find(context, shard.Offsets, turn.WallMs, request);
 
     protected override void Decide(
         GroupShard shard, Turn turn, RequestOrigin origin, OffsetCommitRequest request, Action<OffsetCommitResponse> reply) =>

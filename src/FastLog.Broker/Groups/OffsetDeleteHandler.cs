@@ -1,7 +1,9 @@
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Changes;
 using FastLog.Broker.Requests;
 using FastLog.Coordination;
 using FastLog.Coordination.Runtime;
+using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security.Authorization;
@@ -9,8 +11,8 @@ using FastLog.Security.Authorization;
 namespace FastLog.Broker.Groups;
 
 /// <summary>OffsetDelete: committed offsets of topics that the group does not subscribe to (KIP-496).</summary>
-internal sealed class OffsetDeleteHandler(GroupCoordinator groups)
-    : GroupRequestHandler<OffsetDeleteRequest, OffsetDeleteResponse>(groups)
+internal sealed class OffsetDeleteHandler(GroupCoordinator groups, ChangeReporter changes)
+    : GroupRequestHandler<OffsetDeleteRequest, OffsetDeleteResponse>(groups, changes)
 {
     protected override string GroupOf(OffsetDeleteRequest request) => request.GroupId;
 
@@ -37,6 +39,17 @@ internal sealed class OffsetDeleteHandler(GroupCoordinator groups)
             }
         };
     }
+
+    protected override Func<OffsetDeleteResponse, IEnumerable<Change>> FindChanges(
+        in RequestContext context, GroupShard shard, Turn turn, OffsetDeleteRequest request) => response =>
+        from topic in response.Topics
+        from partition in topic.Partitions
+        where response.ErrorCode == ErrorCode.None && partition.ErrorCode == ErrorCode.None
+        group FormattableString.Invariant($"partition {partition.PartitionIndex}") by topic.Name into done
+        select new Change(ChangeKinds.OffsetsDeleted, Change.GroupType, request.GroupId, [.. done])
+        {
+            Topic = done.Key,
+        };
 
     protected override void Decide(
         GroupShard shard, Turn turn, RequestOrigin origin, OffsetDeleteRequest request, Action<OffsetDeleteResponse> reply) =>

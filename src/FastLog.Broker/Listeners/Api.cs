@@ -56,7 +56,14 @@ internal sealed class Api
         {
             OnBrokers = broker =>
                 first?.Invoke(broker) ?? new ForwardingHandler<TRequest, TResponse>(broker.Controller),
-            OnControllers = controller => first?.Invoke(controller) ?? handler(controller),
-            OnActiveController = handler,
+            OnControllers = controller => NamingAuthor(first?.Invoke(controller) ?? handler(controller)),
+            OnActiveController = controller => NamingAuthor(handler(controller)),
         };
+
+    private static THandler NamingAuthor<THandler>(THandler handler)
+        where THandler : RequestHandler
+    {
+        handler.NamesAuthor = true;
+        return handler;
+    }
 }

@@ -1,5 +1,6 @@
 using FastLog.Broker.Authentication;
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Changes;
 using FastLog.Broker.Configs;
 using FastLog.Broker.Fetching;
 using FastLog.Broker.Groups;
@@ -37,6 +38,7 @@ internal static class ApiTable
         .. QuotaApis.All,
         .. TelemetryApis.All,
         .. AclApis.All,
+        .. ChangeApis.All,
         .. LoginApis.All,
         .. NodeApis.All,
     ];

@@ -1,6 +1,7 @@
 using System.Net;
 using FastLog.Broker.Authentication;
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Changes;
 using FastLog.Broker.Configs;
 using FastLog.Broker.Coordinators;
 using FastLog.Broker.Delayed;
@@ -67,6 +68,7 @@ public sealed class ClientService : NodeService, IAsyncDisposable
         Config = config;
         Warnings = new LimitWarnings(loggers.CreateLogger<LimitWarnings>(), time);
         Controller = controller;
+        Changes = new ChangeReporter(node.Channel, time, loggers.CreateLogger<ChangeReporter>());
         Hints = new LeaderHints(view);
         Topics = new TopicCreation(controller, view, config) { Warnings = Warnings };
         var forSchemas = new CoordinatorContext(
@@ -163,6 +165,9 @@ public sealed class ClientService : NodeService, IAsyncDisposable
     /// <summary>Tells clients who leads a partition that is not led here.</summary>
     public LeaderHints Hints { get; }
 
+    /// <summary>Has the history record what clients change on this broker alone.</summary>
+    public ChangeReporter Changes { get; }
+
     /// <summary>Creates the topics that are missing.</summary>
     public TopicCreation Topics { get; }
 
@@ -247,6 +252,7 @@ public sealed class ClientService : NodeService, IAsyncDisposable
         await Coordinators.DisposeAsync().ConfigureAwait(false);
         await Listener.DisposeAsync().ConfigureAwait(false);
         await Usage.StopAsync().ConfigureAwait(false);
+        await Changes.DisposeAsync().ConfigureAwait(false);
         Budget?.Dispose();
         _hosts.Dispose();
         Wheel.Dispose();

@@ -1,6 +1,7 @@
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Memory;
 using FastLog.Broker.Quotas;
+using FastLog.Metadata.Images;
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Security;
@@ -30,6 +31,11 @@ public readonly struct RequestContext(Connection connection, RequestHeader heade
     /// <summary>The same with the address that he asks from.</summary>
     internal Requester Requester =>
         _forwarded?.Requester ?? new Requester(State.Principal, State.AddressOf(Connection));
+
+    /// <summary>Whom the history names for what the request changes. A node that asks itself has no address.</summary>
+    internal Author Author => Connection is { IsInProcess: true } || Requester.Host.Length == 0
+        ? Author.OfNode(Header.ClientId ?? "")
+        : new(Principal.ToString(), Requester.Host, Header.ClientId ?? "");
 
     /// <summary>Knows whether he may; null when everybody may do everything.</summary>
     internal AccessControl? Access => _forwarded is null ? State.Access : _forwarded.Access;

@@ -1,6 +1,8 @@
 using FastLog.Broker.Authorization;
+using FastLog.Metadata.Images;
 using FastLog.Network;
 using FastLog.Protocol;
+using FastLog.Protocol.Messages;
 
 namespace FastLog.Broker.Requests;
 
@@ -15,6 +17,9 @@ public abstract class RequestHandler
     /// most: each waits until all before it are answered, and sees what they did.
     /// </summary>
     public virtual RequestStream? Stream => null;
+
+    /// <summary>Whether the controller records the sender as the author of what this handler has it change.</summary>
+    internal bool NamesAuthor { get; set; }
 
     /// <summary>
     /// Handles one request. Called on the connection's read loop in arrival order and must not block: what has to
@@ -75,7 +80,15 @@ internal abstract class RequestHandler<TRequest, TResponse> : RequestHandler, IM
     private ValueTask<TResponse> AnswerAsync(in RequestContext context, TRequest request) =>
         context.Access is { } access && !IsDoneElsewhere && access.Check(context) is not ErrorCode.None and var refusal
             ? ValueTask.FromResult((TResponse)request.ErrorResponse(refusal, context.Version))
+            : NamesAuthor ? HandleForAuthorAsync(context, request)
             : HandleAsync(context, request);
+
+    // Being async, this method keeps the author from its caller's flow.
+    private async ValueTask<TResponse> HandleForAuthorAsync(RequestContext context, TRequest request)
+    {
+        Author.Current = context.Author with { IsAutomatic = request is CreateTopicsRequest { IsAutomatic: true } };
+        return await HandleAsync(context, request).ConfigureAwait(false);
+    }
 
     internal static async Task AnswerLaterAsync(RequestContext context, ValueTask<TResponse> handling)
     {

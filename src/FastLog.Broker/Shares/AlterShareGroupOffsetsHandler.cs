@@ -1,4 +1,5 @@
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Changes;
 using FastLog.Broker.Requests;
 using FastLog.Broker.Topics;
 using FastLog.Coordination.Share;
@@ -13,7 +14,7 @@ namespace FastLog.Broker.Shares;
 /// AlterShareGroupOffsets: sets where a share group without members starts, and forgets its acknowledgements and
 /// delivery counts. A group that does not exist is made.
 /// </summary>
-internal sealed class AlterShareGroupOffsetsHandler(ShareService shares, TopicCreation topics)
+internal sealed class AlterShareGroupOffsetsHandler(ShareService shares, TopicCreation topics, ChangeReporter changes)
     : RequestHandler<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>
 {
     internal override async ValueTask<AlterShareGroupOffsetsResponse> HandleAsync(
@@ -50,6 +51,13 @@ internal sealed class AlterShareGroupOffsetsHandler(ShareService shares, TopicCr
             var answer = await shares.Store.InitializeAsync(key, stateEpoch, reset.StartOffset).ConfigureAwait(false);
             reset.Entry.ErrorCode = ShareGroups.ForClients(answer.Error);
         })).ConfigureAwait(false);
+        var made =
+            from reset in resets
+            where reset.Entry.ErrorCode == ErrorCode.None
+            group FormattableString.Invariant($"partition {reset.Entry.PartitionIndex}: to {reset.StartOffset}")
+            by reset.Topic.Name into done
+            select new Change(ChangeKinds.OffsetsReset, Change.GroupType, groupId, [.. done]) { Topic = done.Key };
+        await changes.ReportAsync(context, made).ConfigureAwait(false);
         return response;
     }
 

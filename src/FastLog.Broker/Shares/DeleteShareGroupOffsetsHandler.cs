@@ -1,6 +1,8 @@
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Changes;
 using FastLog.Broker.Groups;
 using FastLog.Broker.Requests;
+using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security.Authorization;
@@ -8,7 +10,7 @@ using FastLog.Security.Authorization;
 namespace FastLog.Broker.Shares;
 
 /// <summary>DeleteShareGroupOffsets: a share group without members forgets all about some topics.</summary>
-internal sealed class DeleteShareGroupOffsetsHandler(ShareService shares)
+internal sealed class DeleteShareGroupOffsetsHandler(ShareService shares, ChangeReporter changes)
     : RequestHandler<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>
 {
     internal override async ValueTask<DeleteShareGroupOffsetsResponse> HandleAsync(
@@ -44,6 +46,9 @@ internal sealed class DeleteShareGroupOffsetsHandler(ShareService shares)
             entry.ErrorMessage = "The group has no offsets of this topic.";
         }
 
+        var made = response.Responses.Where(entry => entry.ErrorCode == ErrorCode.None).Select(entry =>
+            new Change(ChangeKinds.OffsetsDeleted, Change.GroupType, request.GroupId, []) { Topic = entry.TopicName });
+        await changes.ReportAsync(context, made).ConfigureAwait(false);
         return response;
     }
 }

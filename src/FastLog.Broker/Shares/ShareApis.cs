@@ -35,11 +35,11 @@ internal static class ShareApis
         Api.OfBrokers(
             ApiKey.AlterShareGroupOffsets,
             Parts(Group(Read), Topic(Read)),
-            broker => new AlterShareGroupOffsetsHandler(broker.Coordinators.Shares, broker.Topics)),
+            broker => new AlterShareGroupOffsetsHandler(broker.Coordinators.Shares, broker.Topics, broker.Changes)),
         Api.OfBrokers(
             ApiKey.DeleteShareGroupOffsets,
             Parts(Group(Delete), Topic(Read)),
-            broker => new DeleteShareGroupOffsetsHandler(broker.Coordinators.Shares)),
+            broker => new DeleteShareGroupOffsetsHandler(broker.Coordinators.Shares, broker.Changes)),
 
         // What brokers ask a share coordinator.
         OfCoordinator(ApiKey.InitializeShareGroupState, ShareStateHandlers.Initialize),

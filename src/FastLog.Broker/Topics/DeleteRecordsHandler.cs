@@ -1,4 +1,5 @@
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Changes;
 using FastLog.Broker.Delayed;
 using FastLog.Broker.Requests;
 using FastLog.Metadata.Images;
@@ -6,6 +7,7 @@ using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Replication.Partitions;
 using FastLog.Security.Authorization;
+using static System.FormattableString;
 
 namespace FastLog.Broker.Topics;
 
@@ -13,7 +15,7 @@ namespace FastLog.Broker.Topics;
 /// DeleteRecords: raises the log start offset. Answered when the new start is on disk here, and followers that are
 /// alive have it too, or the time is up.
 /// </summary>
-internal sealed class DeleteRecordsHandler(ReplicaRegistry replicas, TimerWheel wheel)
+internal sealed class DeleteRecordsHandler(ReplicaRegistry replicas, TimerWheel wheel, ChangeReporter? changes = null)
     : RequestHandler<DeleteRecordsRequest, DeleteRecordsResponse>
 {
     private const long HighWatermark = -1;
@@ -22,7 +24,7 @@ internal sealed class DeleteRecordsHandler(ReplicaRegistry replicas, TimerWheel 
         RequestContext context, DeleteRecordsRequest request)
     {
         var response = new DeleteRecordsResponse();
-        List<Task> waits = [];
+        List<Task<(string Topic, string? Deleted)>> waits = [];
         foreach (var topic in request.Topics)
         {
             var topicEntry = response.Topics.Add();
@@ -47,11 +49,19 @@ internal sealed class DeleteRecordsHandler(ReplicaRegistry replicas, TimerWheel 
             }
         }
 
-        await Task.WhenAll(waits).ConfigureAwait(false);
+        var made =
+            from one in await Task.WhenAll(waits).ConfigureAwait(false)
+            where one.Deleted is not null
+            group one.Deleted! by one.Topic into topic
+            let isOfStreams = topic.Key.EndsWith("-repartition", StringComparison.Ordinal)
+            let kind = isOfStreams ? ChangeKinds.RepartitionTrimmed : ChangeKinds.RecordsDeleted
+            select new Change(kind, Change.TopicType, topic.Key, [.. topic]);
+        await (changes?.ReportAsync(context, made) ?? Task.CompletedTask).ConfigureAwait(false);
         return response;
     }
 
-    private async Task DeleteAsync(
+    // Tells the history what was deleted: a deletion that has timed out is under way all the same.
+    private async Task<(string Topic, string? Deleted)> DeleteAsync(
         string topic,
         DeleteRecordsRequest.DeleteRecordsPartition asked,
         int timeoutMs,
@@ -60,14 +70,18 @@ internal sealed class DeleteRecordsHandler(ReplicaRegistry replicas, TimerWheel 
         if (replicas.Find(topic, asked.PartitionIndex) is not { } partition)
         {
             entry.ErrorCode = replicas.WhyMissing(topic, asked.PartitionIndex);
-            return;
+            return (topic, null);
         }
 
         var start = asked.Offset == HighWatermark ? partition.HighWatermark : asked.Offset;
+        var before = partition.LogStartOffset;
         entry.ErrorCode = await partition.DeleteRecordsAsync(start, timeoutMs).ConfigureAwait(false);
+        var deleted = before < start && entry.ErrorCode is (ErrorCode.None or ErrorCode.RequestTimedOut)
+            ? Invariant($"partition {asked.PartitionIndex}: offsets {before} to {start - 1}")
+            : null;
         if (entry.ErrorCode != ErrorCode.None)
         {
-            return;
+            return (topic, deleted);
         }
 
         var wait = new LogStartWait();
@@ -80,5 +94,6 @@ internal sealed class DeleteRecordsHandler(ReplicaRegistry replicas, TimerWheel 
         }
 
         entry.LowWatermark = partition.LowWatermark;
+        return (topic, deleted);
     }
 }

@@ -32,7 +32,7 @@ internal static class TopicApis
         Api.OfBrokers(
             ApiKey.DeleteRecords,
             Parts(Topic(Delete)),
-            broker => new DeleteRecordsHandler(broker.Node.Replicas, broker.Wheel)),
+            broker => new DeleteRecordsHandler(broker.Node.Replicas, broker.Wheel, broker.Changes)),
 
         // The strict versions are those from which clients know THROTTLING_QUOTA_EXCEEDED (KIP-599).
         Api.Forwarded(

@@ -126,6 +126,7 @@ public sealed class TopicCreation(ActiveController controller, IBrokerView broke
         // Without a timeout the controller does not hold the request while the cluster forms: these clients ask again.
         var request = controller.IsHere ? new CreateTopicsRequest { TimeoutMs = 0 } : new CreateTopicsRequest();
         request.Topics.AddRange(topics);
+        request.IsAutomatic = true;
         var asked = context.Header;
         var header = new RequestHeader(ApiKey.CreateTopics, CreateTopicsVersion, asked.CorrelationId, asked.ClientId);
         var response = (CreateTopicsResponse)await controller

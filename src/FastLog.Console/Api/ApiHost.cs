@@ -82,6 +82,7 @@ internal sealed class ApiHost : IAsyncDisposable
         QueueApi.Map(api);
         SchemaApi.Map(api);
         SecurityApi.Map(api);
+        ChangeApi.Map(api);
     }
 
     public static async Task<ApiHost> StartAsync(

@@ -17,7 +17,10 @@ internal sealed class ConfigResourceRules(LiveBrokerConfig config, MetadataImage
         : image.FindConfigs(resource);
 
     /// <summary>The keys that it can have.</summary>
-    public ConfigCatalog Catalog => resource.Type switch
+    public ConfigCatalog Catalog => CatalogOf(resource.Type);
+
+    /// <summary>The keys that a kind of resource can have.</summary>
+    public static ConfigCatalog CatalogOf(ConfigResourceType type) => type switch
     {
         ConfigResourceType.Topic => TopicConfigDefinitions.Catalog,
         ConfigResourceType.Broker => BrokerConfigDefinitions.Catalog,

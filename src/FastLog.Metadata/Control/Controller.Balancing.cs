@@ -28,6 +28,7 @@ public sealed partial class Controller
     public async ValueTask<string?> ChangeReplicasAsync(
         Func<MetadataImage, ReplicaChanges?> choose, CancellationToken cancellation)
     {
+        Author.Current = Author.OfNode("automatic balancing");
         var outcome = await HandOverAsync(image => Decide(image, choose(image)), cancellation).ConfigureAwait(false);
         return outcome.Error == ErrorCode.None ? outcome.Result : outcome.Message ?? outcome.Error.Message();
     }

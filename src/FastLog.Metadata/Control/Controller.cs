@@ -144,7 +144,7 @@ public sealed partial class Controller : IDisposable
     private async ValueTask<Outcome<TResult>> RunAsync<TResult>(
         Func<MetadataImage, Decision<TResult>> decide, CancellationToken cancellation, bool isAtomic = true)
     {
-        var outcome = await DecideAsync((image, _) => decide(image), isAtomic, cancellation).ConfigureAwait(false);
+        var outcome = await DecideForAsync(Author.Current, decide, isAtomic, cancellation).ConfigureAwait(false);
         await _metadata.WhenSettledAsync().ConfigureAwait(false);
         return outcome;
     }

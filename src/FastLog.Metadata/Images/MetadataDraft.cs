@@ -27,6 +27,7 @@ public sealed class MetadataDraft
     private ImmutableHashSet<ConfigResource> _chosenMinimums;
     private Deletions _deletions;
     private MetadataDraft? _ofDeletedTopic;
+    private ChangeHistory _changes;
     private long _nextProducerId;
     private long _lastOffset;
     private int _lastEpoch;
@@ -41,6 +42,7 @@ public sealed class MetadataDraft
         _mirrors = before.Mirrors;
         _deletions = before.Deletions;
         _chosenMinimums = before.ChosenMinimums;
+        _changes = before.Changes;
         _nextProducerId = before.NextProducerId;
         _lastOffset = before.LastOffset;
         _lastEpoch = before.LastEpoch;
@@ -167,6 +169,7 @@ public sealed class MetadataDraft
             ClusterFolder = _clusterFolder,
             RetiredFolders = _retiredFolders,
             Mirrors = _mirrors,
+            Changes = _changes,
             Deletions = _deletions,
             ChosenMinimums = _chosenMinimums,
         };
@@ -246,6 +249,11 @@ public sealed class MetadataDraft
 
     private void Apply(NoOpRecord record)
     {
+        if (Change.Decode(record.Change) is { } change)
+        {
+            _changes = _changes.With(change);
+        }
+
         if (!record.OfDeletedTopic.IsEmpty)
         {
             _ofDeletedTopic ??= new(MetadataImage.Empty(_before.ClusterId));

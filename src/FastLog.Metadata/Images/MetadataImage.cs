@@ -79,6 +79,9 @@ public sealed class MetadataImage
     public ImmutableSortedDictionary<Guid, MirrorImage> Mirrors { get; init; } =
         ImmutableSortedDictionary<Guid, MirrorImage>.Empty;
 
+    /// <summary>Who changed what. A snapshot that Kafka or an earlier release writes lacks it.</summary>
+    public ChangeHistory Changes { get; init; } = ChangeHistory.Empty;
+
     /// <summary>Records about who may do what. Another object only when one has changed.</summary>
     internal KeptRecords Kept { get; init; } = KeptRecords.None;
 

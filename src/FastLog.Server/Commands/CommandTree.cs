@@ -58,6 +58,7 @@ internal static class CommandTree
         root.Add(MirrorCommand.Create());
         root.Add(TableCommand.Create());
         root.Add(AclCommand.Create());
+        root.Add(HistoryCommand.Create());
         root.Add(StorageCommand.Create());
         root.Add(TlsCommand.Create());
         root.Add(UserCommand.Create());

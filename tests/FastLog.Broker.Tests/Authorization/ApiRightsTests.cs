@@ -18,6 +18,9 @@ public sealed class ApiRightsTests(GuardedBroker guarded) : IClassFixture<Guarde
     private static readonly (ApiKey, AclResourceType)[] Lists =
     [
         (ApiKey.ListGroups, AclResourceType.Group),
+        (ApiKey.DescribeChanges, AclResourceType.Topic),
+        (ApiKey.DescribeChanges, AclResourceType.Group),
+        (ApiKey.DescribeChanges, AclResourceType.Cluster),
         (ApiKey.ListTransactions, AclResourceType.TransactionalId),
         (ApiKey.DescribeTransactions, AclResourceType.Topic),
         (ApiKey.ConsumerGroupDescribe, AclResourceType.Topic),

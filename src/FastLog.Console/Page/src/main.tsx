@@ -14,6 +14,7 @@ import { ClientMetrics, Transactions } from "./views/clients";
 import { Cluster, Staleness } from "./views/cluster";
 import { Events } from "./views/events";
 import { Group, Groups } from "./views/groups";
+import { History } from "./views/history";
 import { Login, logOut, onSessionEnd, restoreView } from "./views/login";
 import { Mirror, Mirrors } from "./views/mirrors";
 import { Reassignments } from "./views/reassignments";
@@ -42,6 +43,7 @@ const sections: Section[] = [
   { title: "Reassignments", icon: "M3 6h14l-3-3M17 14H3l3 3", All: Reassignments },
   { title: "Mirrors", icon: "M10 2v16M7 6L2 14h5zM13 6l5 8h-5z", All: Mirrors, One: Mirror },
   { title: "Events", icon: "M10 3a7 7 0 100 14 7 7 0 000-14M10 6v4l3 2", All: Events },
+  { title: "History", icon: "M5 2h10v16H5zM8 6h4M8 10h4M8 14h2", All: History },
   { title: "Transactions", icon: "M6 3H3v14h3M14 3h3v14h-3M7 10l2 2 4-4", All: Transactions },
   { title: "Rules", icon: "M10 2l7 3c0 7-2 10-7 13-5-3-7-6-7-13zM7 10l2 2 4-4", All: Rules },
   { title: "Security", icon: "M4 9h12v8H4zM7 9V6a3 3 0 016 0v3", All: Security },

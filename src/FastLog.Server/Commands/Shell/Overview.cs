@@ -19,7 +19,7 @@ internal static class Overview
         ("Topics and records", ["topic", "produce", "consume", "group", "share", "transaction", "schema", "table"]),
         ("Clusters", ["cluster", "top", "config", "quota", "apply", "export", "log-dirs", "mirror", "bench"]),
         ("A node on this machine", ["server", "doctor", "storage", "log", "debug"]),
-        ("Security", ["user", "acl", "token", "tls"]),
+        ("Security", ["user", "acl", "token", "tls", "history"]),
         ("This program", ["profile", "completion", "man", "script-names", "version", "help"]),
     ];
 

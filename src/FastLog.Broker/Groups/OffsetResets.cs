@@ -1,0 +1,91 @@
+using System.Runtime.CompilerServices;
+using FastLog.Broker.Authorization;
+using FastLog.Broker.Requests;
+using FastLog.Coordination;
+using FastLog.Metadata.Images;
+using FastLog.Network;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+using static System.FormattableString;
+
+namespace FastLog.Broker.Groups;
+
+/// <summary>
+/// Finds the resets of offsets among commits. A reset is a commit without a member, but so is every commit of a
+/// consumer that assigns its partitions itself. That consumer keeps committing on one connection, only moves forward,
+/// and asks for nothing that tools ask for. So only its first commit is taken for a reset.
+/// </summary>
+internal sealed class OffsetResets
+{
+    private const long PauseMsMax = 10 * 60_000;
+
+    private readonly ConditionalWeakTable<Connection, LastCommit> _last = [];
+
+    /// <summary>Call it in the group's turn, before the commit.</summary>
+    /// <returns>Null for an ordinary commit. Else what gives the entries of the history from the answer.</returns>
+    public Func<OffsetCommitResponse, IEnumerable<Change>>? Find(
+        in RequestContext context, OffsetTable offsets, long wallMs, OffsetCommitRequest request)
+    {
+        // A mirror follows the offsets of all groups of its source, which would push every real reset out.
+        if (request.MemberId.Length > 0 || (context.Header.ClientId == "fastlog-mirror-sync" && context.MayBeNode()))
+        {
+            return null;
+        }
+
+        var last = _last.GetOrCreateValue(context.Connection);
+        var goesOn = last.Group == request.GroupId && wallMs - last.WallMs < PauseMsMax;
+        (last.Group, last.WallMs) = (request.GroupId, wallMs);
+        return goesOn && context.Connection.Kind != PeerKind.Operator && !Rewinds(offsets, request)
+            ? null
+            : Describe(offsets, request);
+    }
+
+    private static bool Rewinds(OffsetTable offsets, OffsetCommitRequest request)
+    {
+        foreach (var topic in request.Topics)
+        {
+            foreach (var partition in topic.Partitions)
+            {
+                var before = offsets.Find(request.GroupId, topic.Name, partition.PartitionIndex);
+                if (partition.CommittedOffset < before?.Offset)
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
+    }
+
+    // The request is used again before its answer comes, so all is read from it now.
+    private static Func<OffsetCommitResponse, IEnumerable<Change>> Describe(
+        OffsetTable offsets, OffsetCommitRequest request)
+    {
+        var groupId = request.GroupId;
+        Dictionary<(string, int), string> details = [];
+        foreach (var topic in request.Topics)
+        {
+            foreach (var partition in topic.Partitions)
+            {
+                var (index, offset) = (partition.PartitionIndex, partition.CommittedOffset);
+                details[(topic.Name, index)] = offsets.Find(groupId, topic.Name, index) is { } before
+                    ? Invariant($"partition {index}: from {before.Offset} to {offset}")
+                    : Invariant($"partition {index}: to {offset}");
+            }
+        }
+
+        return response =>
+            from topic in response.Topics
+            from partition in topic.Partitions
+            where partition.ErrorCode == ErrorCode.None
+            group details[(topic.Name, partition.PartitionIndex)] by topic.Name into done
+            select new Change(ChangeKinds.OffsetsReset, Change.GroupType, groupId, [.. done]) { Topic = done.Key };
+    }
+
+    private sealed class LastCommit
+    {
+        public string? Group { get; set; }
+
+        public long WallMs { get; set; }
+    }
+}
