@@ -17,7 +17,7 @@ public sealed partial class FetchSession
     /// <summary>A follower's sweep also lets it join the in-sync replicas of a partition without new records.</summary>
     internal const int FollowerSweepMs = 100;
 
-    internal const int SweptMax = 64;
+    internal const int SweptMax = 16;
 
     private readonly LinkedList<SessionPartition> _resting = new();
 

@@ -30,7 +30,7 @@ public sealed partial class ReplicaFetcher : IAsyncDisposable
     // A round passes over partitions that are synced and got no news. What changes them unannounced, such as their own
     // retention or compaction, is found by a sweep. That looks at a few in turn, so its cost is the same among many.
     private const int SweepMs = 100;
-    private const int SweptMax = 64;
+    private const int SweptMax = 16;
 
     private readonly Lock _lock = new();
     private readonly ReplicaFetchers _owner;
