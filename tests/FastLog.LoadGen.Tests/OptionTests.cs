@@ -25,6 +25,7 @@ public sealed class OptionTests
     [InlineData("suite --applications --peer-cluster kafka=127.0.0.1:1,ca=/no/ca.pem", "there is no /no/ca.pem")]
     [InlineData("suite --versus --peer-cluster kafka=127.0.0.1:1,ca=ca.pem", "needs --applications")]
     [InlineData("suite --applications --producer-property linger.ms", "KEY=VALUE")]
+    [InlineData("suite --applications --consumer-property fetch.min.bytes", "--consumer-property takes KEY=VALUE")]
     [InlineData("suite --versus --producer-property linger.ms=0", "--producer-property does not apply")]
     [InlineData("paced --cap 9 --percent 0", "--percent")]
     [InlineData("paced --cap 9 --percent half", "half")]

@@ -47,11 +47,14 @@ internal sealed class BenchOptions
 
         var cap = parsed.GetValue<int?>("--cap") ?? Surroundings.VolumeMegabytesPerSecond() ?? 0;
         scenarios = suite == Suite.Paced ? PacedVariantsOf(parsed, scenarios, cap) : scenarios;
-        if (Texts("--producer-property") is [_, ..] properties)
+        if ((Properties("--producer-property"), Properties("--consumer-property")) is var (producer, consumer)
+            && producer.Length + consumer.Length > 0)
         {
-            Require(properties.All(text => text.Contains('=')), "--producer-property takes KEY=VALUE");
             scenarios =
-                [.. scenarios.Select(one => one with { Load = one.Load with { ProducerProperties = properties } })];
+            [
+                .. scenarios.Select(one =>
+                    one with { Load = one.Load with { ProducerProperties = producer, ConsumerProperties = consumer } }),
+            ];
         }
 
         var words = parsed.Tokens.SkipWhile(token => token.Value == Command.Name).Select(token => $" {token.Value}");
@@ -80,6 +83,10 @@ internal sealed class BenchOptions
         });
 
         string[] Texts(string name) => parsed.GetValue<string[]>(name) ?? [];
+
+        string[] Properties(string name) => Texts(name).All(text => text.Contains('='))
+            ? Texts(name)
+            : throw new FormatException($"{name} takes KEY=VALUE");
 
         string? FullPath(string name) => parsed.GetValue<string>(name) is { } path ? Path.GetFullPath(path) : null;
 
@@ -229,6 +236,8 @@ internal sealed class BenchOptions
             + "application; may be repeated.", In(Suite.Paced, Suite.Headline, Suite.Applications));
         Add<string[]>("--producer-property KEY=VALUE", "A setting of librdkafka for the producer of an application, "
             + "such as enable.idempotence=true; may be repeated.", In(Suite.Applications));
+        Add<string[]>("--consumer-property KEY=VALUE", "The same for its consumer, such as fetch.queue.backoff.ms=10.",
+            In(Suite.Applications));
         Add("--data-dir FOLDER", "Keep the logs in a fresh folder below this one.", usual: "artifacts/bench");
         Add<string[]>("--node-dir FOLDER", "Like --data-dir, for the second node on a disk of its own; repeat it for "
             + "the third. Experiments keep all nodes on one disk.", In([Suite.Paced, .. Suite.Tracked]));

@@ -42,8 +42,9 @@ internal static class ApplicationTable
         + (peer.CaFile is null ? " It has no ca=FILE, so its clients ran without TLS." : "");
 
     private static string Caption(BenchResult whole, LoadShape load) =>
-        $"Confluent.Kafka with its defaults{string.Concat(load.ProducerProperties.Select(one => $" and {one}"))}, "
-        + $"records of {load.RecordSizeBytes} bytes and a consumer. "
+        "Confluent.Kafka with its defaults"
+        + string.Concat(load.ProducerProperties.Concat(load.ConsumerProperties).Select(one => $" and {one}"))
+        + $", records of {load.RecordSizeBytes} bytes and a consumer. "
         + $"Three replicas with TLS and a round trip of {whole.NodesRoundTripMs:0.0} ms between them, on "
         + (whole.VolumeCaps is { } caps ? $"modelled volumes of {caps}" : whole.FileSystem)
         + $". Runs of {whole.Extent.ReplayTime.TotalSeconds:0.#} s"

@@ -120,6 +120,9 @@ internal sealed record LoadShape(LoadType Type, long RecordsCount = 0)
     /// <summary>What an application's producer is told in place of its defaults, each as KEY=VALUE.</summary>
     public IReadOnlyList<string> ProducerProperties { get; init; } = [];
 
+    /// <summary>The same for its consumer.</summary>
+    public IReadOnlyList<string> ConsumerProperties { get; init; } = [];
+
     /// <summary>MB/s of a paced load.</summary>
     public double? Offered { get; init; }
 

@@ -5,21 +5,26 @@ namespace FastLog.LoadGen.Drivers.Applications;
 /// <summary>All that an application tells its clients. Every other setting is the library's default.</summary>
 internal static class ApplicationSettings
 {
-    public static ProducerConfig OfProducer(LoadOrder order)
-    {
-        var config = new ProducerConfig(Connection(order))
+    public static ProducerConfig OfProducer(LoadOrder order) => With(
+        new ProducerConfig(Connection(order))
         {
             TransactionalId = order.Load.TransactionRecordsCount is null ? null : order.Topic,
-        };
-        foreach (var pair in order.Load.ProducerProperties.Select(property => property.Split('=', 2)))
+        },
+        order.Load.ProducerProperties);
+
+    public static ConsumerConfig OfConsumer(LoadOrder order) =>
+        With(new ConsumerConfig(Connection(order)) { GroupId = order.Topic }, order.Load.ConsumerProperties);
+
+    private static T With<T>(T config, IEnumerable<string> properties)
+        where T : ClientConfig
+    {
+        foreach (var pair in properties.Select(property => property.Split('=', 2)))
         {
             config.Set(pair[0], pair[1]);
         }
 
         return config;
     }
-
-    public static ConsumerConfig OfConsumer(LoadOrder order) => new(Connection(order)) { GroupId = order.Topic };
 
     private static ClientConfig Connection(LoadOrder order) => new()
     {
