@@ -44,7 +44,7 @@ public sealed class NodeMaintenance(
         InMemory(ShortPeriodMs, replicas.RetryIncomplete);
         InMemory(ShortPeriodMs, replicas.GiveUpDamaged);
         InMemory(given.ProducerIdExpirationCheckIntervalMs, () => ExpireProducers(config().ProducerIdExpirationMs));
-        OnDisks(ShortPeriodMs, directory => directory.WriteBehind(), kind: DiskClass.WriteOut);
+        _jobs.AddRange(directories.Select(one => WriteBehindJob(one, time)));
         OnDisks(ShortPeriodMs, directory => directory.GrowHistory());
         OnDisks(ShortPeriodMs, LookAtSpace);
         OnDisks(ShortPeriodMs, LookAtSegments);
@@ -55,12 +55,15 @@ public sealed class NodeMaintenance(
         OnDisks(given.LogRetentionCheckIntervalMs, DeleteOldSegments, given.LogInitialTaskDelayMs);
 
         void InMemory(long periodMs, Action action) =>
-            _jobs.Add(new Job(() => Run(action), DoAtOnce, time, periodMs, periodMs));
+            _jobs.Add(new Job(_ => Run(action), DoAtOnce, time, periodMs, periodMs));
 
-        void OnDisks(
-            long periodMs, Action<LogDirectory> action, long? delayMs = null, DiskClass kind = DiskClass.Maintenance) =>
+        void OnDisks(long periodMs, Action<LogDirectory> action, long? delayMs = null) =>
             _jobs.AddRange(directories.Select(one => new Job(
-                () => Run(() => action(one)), job => one.Disk.Queue(kind, job), time, delayMs ?? periodMs, periodMs)));
+                _ => Run(() => action(one)),
+                job => one.Disk.Queue(DiskClass.Maintenance, job),
+                time,
+                delayMs ?? periodMs,
+                periodMs)));
     }
 
     public Task CheckpointHighWatermarksAsync() => OnAllDisksAsync(CheckpointHighWatermarks);
@@ -76,6 +79,13 @@ public sealed class NodeMaintenance(
         work.Run();
         work.Finish();
     }
+
+    private Job WriteBehindJob(LogDirectory directory, TimeProvider time) => new(
+        job => Run(() => job.Pause = directory.WriteBehind(TimeSpan.FromMilliseconds(ShortPeriodMs))),
+        job => directory.Disk.Queue(DiskClass.WriteOut, job),
+        time,
+        ShortPeriodMs,
+        ShortPeriodMs);
 
     private void HoldHistory()
     {
@@ -168,27 +178,44 @@ public sealed class NodeMaintenance(
     private sealed class Job : IDiskWork
     {
         private readonly Lock _lock = new();
-        private readonly Action _action;
+        private readonly Action<Job> _action;
+        private readonly TimeSpan _period;
         private readonly ITimer _timer;
         private TaskCompletionSource? _run;
         private bool _hasEnded;
 
-        public Job(Action action, Action<IDiskWork> begin, TimeProvider time, long delayMs, long periodMs)
+        public Job(Action<Job> action, Action<IDiskWork> begin, TimeProvider time, long delayMs, long periodMs)
         {
-            _action = action;
-            _timer = time.CreateTimer(
-                _ => Tick(begin), null, TimeSpan.FromMilliseconds(delayMs), TimeSpan.FromMilliseconds(periodMs));
+            (_action, _period) = (action, TimeSpan.FromMilliseconds(periodMs));
+            _timer = time.CreateTimer(_ => Tick(begin), null, TimeSpan.FromMilliseconds(delayMs), _period);
         }
 
-        public void Run() => _action();
+        /// <summary>A run may set this to choose the time until the next one.</summary>
+        public TimeSpan? Pause { get; set; }
 
-        public void Finish() => _run!.SetResult();
+        public void Run()
+        {
+            Pause = null;
+            _action(this);
+        }
+
+        public void Finish()
+        {
+            lock (_lock)
+            {
+                _run!.SetResult();
+                if (Pause is { } pause && !_hasEnded)
+                {
+                    _timer.Change(pause, _period);
+                }
+            }
+        }
 
         public Task EndAsync()
         {
-            _timer.Dispose();
             lock (_lock)
             {
+                _timer.Dispose();
                 _hasEnded = true;
                 return _run?.Task ?? Task.CompletedTask;
             }

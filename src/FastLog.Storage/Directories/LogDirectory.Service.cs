@@ -1,5 +1,6 @@
 using FastLog.Platform;
 using FastLog.Platform.Sharing;
+using FastLog.Storage.Directories;
 using FastLog.Storage.Flushing;
 using Microsoft.Extensions.Logging;
 
@@ -15,6 +16,7 @@ public sealed partial class LogDirectory
     private const int SyncAllLogsMin = 16;
 
     private readonly CoreGauge _historyCores = new();
+    private readonly WriteBehindPass _writeBehind = new();
 
     /// <summary>
     /// Writes recovery-point-offset-checkpoint (and the epoch tables it relies on) and the producer snapshots that are
@@ -49,14 +51,34 @@ public sealed partial class LogDirectory
         }
     }
 
-    /// <summary>Writes out the appends that have been in memory since the last call. For the broker's scheduler.</summary>
-    public void WriteBehind() => Guarded(() =>
+    /// <summary>Writes out the appends that have been in memory since the last pass. For the broker's scheduler.</summary>
+    /// <param name="period">How long a pass over all logs may take. Without it, one call makes a whole pass.</param>
+    /// <returns>When to call again.</returns>
+    public TimeSpan WriteBehind(TimeSpan period = default)
     {
-        foreach (KeyValuePair<TopicPartition, PartitionLog> entry in _logs)
-            entry.Value.Gathering.WriteBehind();
-        _resources.TailCache?.Tick();
-        _journal?.Summarize();
-    });
+        var pause = period;
+        Guarded(() =>
+        {
+            var begins = _writeBehind.IsFinished;
+            if (begins)
+            {
+                // A log may move to another disk before its turn comes.
+                _writeBehind.Begin(
+                    _resources.Time,
+                    from entry in _logs
+                    where entry.Value.Gathering.IsGathering
+                    select (Func<bool>)(() => _logs.Contains(entry) && entry.Value.Gathering.WriteBehind()));
+            }
+
+            pause = _writeBehind.GoOn(period);
+            if (begins)
+            {
+                _resources.TailCache?.Tick();
+                _journal?.Summarize();
+            }
+        });
+        return pause;
+    }
 
     /// <summary>Says how much memory for recent records need not be offered to the kernel. For the broker's
     /// scheduler, once a second. It never waits for the disk.</summary>

@@ -135,14 +135,17 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
     }
 
     /// <summary>Writes out what has waited since the last call, or is much, for others to find in the file.</summary>
-    public void WriteBehind()
+    /// <returns>Whether it has written to the device, and not to the page cache.</returns>
+    public bool WriteBehind()
     {
+        var directEnd = Volatile.Read(ref _directEnd);
         if (!_wasWrittenOut || (_gathered?.Unwritten is var (start, end) && end - start > BacklogBytesMax))
         {
             WriteOut(isForSync: false);
         }
 
         _wasWrittenOut = false;
+        return Volatile.Read(ref _directEnd) != directEnd;
     }
 
     /// <summary>

@@ -25,42 +25,29 @@ public sealed class LogGathering(SegmentSet set, LogCommits commits)
     public void NoteMiss() => _gatherRule.NoteMiss();
 
     /// <summary>Writes out what has waited too long, and ends the gathering of an idle log.</summary>
+    /// <inheritdoc cref="GatheringFile.WriteBehind" path="/returns"/>
     /// <exception cref="DiskException">A write failed; the directory must go offline.</exception>
-    public void WriteBehind()
+    public bool WriteBehind()
     {
         if (!_isGathering || !set.IsUsable)
         {
-            return;
+            return false;
         }
 
-        var active = set.Segments[^1];
+        var (active, wasDirect) = (set.Segments[^1], false);
         if (active.Log.TryAcquire())
         {
             using var held = active.Log;
-            active.Appender.WriteBehind();
+            wasDirect = active.Appender.WriteBehind();
         }
 
         // An append that meets the pause has to change threads, so there is no pause without need.
-        if (!active.Index.HasManyBuffered && !active.TimeIndex.HasManyBuffered && !_gatherRule.IsIdle(set.NowMs))
+        if (active.Index.HasManyBuffered || active.TimeIndex.HasManyBuffered || _gatherRule.IsIdle(set.NowMs))
         {
-            return;
+            StoreEntriesOrRest();
         }
 
-        using (set.PauseAppends())
-        {
-            if (!set.IsUsable)
-            {
-                return;
-            }
-
-            using var held = set.Segments[^1].Log.Acquire();
-            set.Segments[^1].Appender.StoreManyEntries();
-            if (_gatherRule.TryRest(set.NowMs))
-            {
-                _isGathering = false;
-                set.Segments[^1].Appender.Settle();
-            }
-        }
+        return wasDirect;
     }
 
     /// <returns>Where the bytes start in the segment; null when they need the disk and may use only memory.</returns>
@@ -102,6 +89,23 @@ public sealed class LogGathering(SegmentSet set, LogCommits commits)
         }
 
         return position;
+    }
+
+    private void StoreEntriesOrRest()
+    {
+        using var paused = set.PauseAppends();
+        if (!set.IsUsable)
+        {
+            return;
+        }
+
+        using var held = set.Segments[^1].Log.Acquire();
+        set.Segments[^1].Appender.StoreManyEntries();
+        if (_gatherRule.TryRest(set.NowMs))
+        {
+            _isGathering = false;
+            set.Segments[^1].Appender.Settle();
+        }
     }
 
     // Only what is gathered can be written directly, which a device at its limit cannot wait for.

@@ -104,7 +104,7 @@ public sealed class SegmentAppender(LogSegment segment, GatheringFile file)
     }
 
     /// <summary>Writes out what has been in memory since the last call. It may run beside the writer.</summary>
-    public void WriteBehind() => file.WriteBehind();
+    public bool WriteBehind() => file.WriteBehind();
 
     /// <summary>Ends gathering: the file ends with its last batch, also after a crash.</summary>
     public void Settle()
