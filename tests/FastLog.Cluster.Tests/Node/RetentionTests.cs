@@ -77,7 +77,8 @@ public sealed class RetentionTests
     [Fact]
     public async Task What_a_start_finds_of_a_deleted_topic_goes_after_the_brokers_delay()
     {
-        var test = await new TestNode(_files) { Properties = ["log.segment.delete.delay.ms=0"] }.Start();
+        string[] properties = ["log.segment.delete.delay.ms=0", "delete.topic.retention.ms=0"];
+        var test = await new TestNode(_files) { Properties = properties }.Start();
         await test.Create("t");
         var id = test.Image.FindTopic("t")!.Id;
         await test.Delete("t");

@@ -81,8 +81,8 @@ export function Topics() {
   return (
     <>
       <Heading title="Topics">
-        <a href={link("topics", { show: "deleted" })}>Deleted topics</a>
         <CreateTopic />
+        <a href={link("topics", { show: "deleted" })}>Deleted topics</a>
       </Heading>
       <List<TopicRow>
         label="topics"
