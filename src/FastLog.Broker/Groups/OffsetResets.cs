@@ -12,12 +12,15 @@ namespace FastLog.Broker.Groups;
 
 /// <summary>
 /// Finds the resets of offsets among commits. A reset is a commit without a member, but so is every commit of a
-/// consumer that assigns its partitions itself. That consumer keeps committing on one connection, only moves forward,
-/// and asks for nothing that tools ask for. So only its first commit is taken for a reset.
+/// consumer that assigns its partitions itself. That consumer keeps committing on one connection, and only moves
+/// forward. So only its first commit is taken for a reset. A connection that has asked what tools ask for is a
+/// consumer's only once it commits faster than a person would.
 /// </summary>
 internal sealed class OffsetResets
 {
     private const long PauseMsMax = 10 * 60_000;
+    private const long QuickMsMax = 10_000;
+    private const int QuickCommitsMin = 3;
 
     private readonly ConditionalWeakTable<Connection, LastCommit> _last = [];
 
@@ -33,11 +36,13 @@ internal sealed class OffsetResets
         }
 
         var last = _last.GetOrCreateValue(context.Connection);
-        var goesOn = last.Group == request.GroupId && wallMs - last.WallMs < PauseMsMax;
+        var pauseMs = last.Group == request.GroupId ? wallMs - last.WallMs : long.MaxValue;
         (last.Group, last.WallMs) = (request.GroupId, wallMs);
-        return goesOn && context.Connection.Kind != PeerKind.Operator && !Rewinds(offsets, request)
-            ? null
-            : Describe(offsets, request);
+        last.QuickCount = pauseMs < QuickMsMax ? last.QuickCount + 1 : 0;
+        var goesOn = context.Connection.Kind == PeerKind.Operator
+            ? last.QuickCount >= QuickCommitsMin
+            : pauseMs < PauseMsMax;
+        return goesOn && !Rewinds(offsets, request) ? null : Describe(offsets, request);
     }
 
     private static bool Rewinds(OffsetTable offsets, OffsetCommitRequest request)
@@ -87,5 +92,7 @@ internal sealed class OffsetResets
         public string? Group { get; set; }
 
         public long WallMs { get; set; }
+
+        public long QuickCount { get; set; }
     }
 }
