@@ -158,6 +158,7 @@ public sealed class HistoryRing
     public bool TryGrow()
     {
         Page page;
+        bool isFree;
         lock (_lock)
         {
             if (!WantsToGrow)
@@ -166,9 +167,14 @@ public sealed class HistoryRing
             }
 
             page = TakeNewPage();
+            isFree = Array.TrueForAll(page.Chunks, chunk => chunk.State == ChunkState.Free);
         }
 
-        Array.ForEach(page.Chunks, chunk => chunk.TakeOfferBack());
+        if (isFree)
+        {
+            _source.Renew(page.Bytes);
+        }
+
         lock (_lock)
         {
             _ring.AddFirst(page.Place);

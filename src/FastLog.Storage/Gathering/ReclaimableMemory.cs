@@ -37,7 +37,16 @@ internal sealed unsafe class ReclaimableMemory(byte* start) : IPageSource
 
     public Memory<byte> PieceAt(long position, int sizeInBytes) => new Piece(start + position, sizeInBytes).Memory;
 
-    public void Offer(Memory<byte> piece)
+    // Memory that is read before it is written stays in small pages, and a direct write of those takes several requests.
+    public void Renew(Memory<byte> piece)
+    {
+        Advise(piece, Libc.NotNeeded);
+        piece.Span.Clear();
+    }
+
+    public void Offer(Memory<byte> piece) => Advise(piece, Libc.Free);
+
+    private void Advise(Memory<byte> piece, int advice)
     {
         fixed (byte* bytes = piece.Span)
         {
@@ -45,7 +54,7 @@ internal sealed unsafe class ReclaimableMemory(byte* start) : IPageSource
             var (first, end) = (((nuint)bytes + mask) & ~mask, ((nuint)bytes + (nuint)piece.Length) & ~mask);
             if (first < end)
             {
-                _ = Libc.AdviseMemory((byte*)first, end - first, Libc.Free);
+                _ = Libc.AdviseMemory((byte*)first, end - first, advice);
             }
         }
     }

@@ -13,5 +13,7 @@ internal sealed class ModelPages(Action<Memory<byte>> offer) : IPageSource
         return new byte[sizeInBytes];
     }
 
+    public void Renew(Memory<byte> piece) => piece.Span.Clear();
+
     public void Offer(Memory<byte> piece) => offer(piece);
 }
