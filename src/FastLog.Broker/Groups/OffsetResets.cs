@@ -42,7 +42,7 @@ internal sealed class OffsetResets
         var goesOn = context.Connection.Kind == PeerKind.Operator
             ? last.QuickCount >= QuickCommitsMin
             : pauseMs < PauseMsMax;
-        return goesOn && !Rewinds(offsets, request) ? null : Describe(offsets, request);
+        return goesOn && !Rewinds(offsets, request) ? null : Describe(offsets, request, last);
     }
 
     private static bool Rewinds(OffsetTable offsets, OffsetCommitRequest request)
@@ -64,7 +64,7 @@ internal sealed class OffsetResets
 
     // The request is used again before its answer comes, so all is read from it now.
     private static Func<OffsetCommitResponse, IEnumerable<Change>> Describe(
-        OffsetTable offsets, OffsetCommitRequest request)
+        OffsetTable offsets, OffsetCommitRequest request, LastCommit last)
     {
         var groupId = request.GroupId;
         Dictionary<(string, int), string> details = [];
@@ -80,11 +80,27 @@ internal sealed class OffsetResets
         }
 
         return response =>
-            from topic in response.Topics
-            from partition in topic.Partitions
-            where partition.ErrorCode == ErrorCode.None
-            group details[(topic.Name, partition.PartitionIndex)] by topic.Name into done
-            select new Change(ChangeKinds.OffsetsReset, Change.GroupType, groupId, [.. done]) { Topic = done.Key };
+        {
+            List<Change> changes =
+            [
+                .. from topic in response.Topics
+                   from partition in topic.Partitions
+                   where partition.ErrorCode == ErrorCode.None
+                   group details[(topic.Name, partition.PartitionIndex)] by topic.Name into done
+                   select new Change(ChangeKinds.OffsetsReset, Change.GroupType, groupId, [.. done])
+                   {
+                       Topic = done.Key,
+                   },
+            ];
+
+            // A reset that was refused is tried again, for example when the group's members have stopped.
+            if (changes.Count == 0)
+            {
+                last.Group = null;
+            }
+
+            return changes;
+        };
     }
 
     private sealed class LastCommit

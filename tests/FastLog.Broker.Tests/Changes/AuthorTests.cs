@@ -55,6 +55,10 @@ public sealed class AuthorTests(GuardedBroker guarded) : IClassFixture<GuardedBr
     {
         Admin.CreateTopic("read");
         using var consumer = guarded.ConnectAs("root");
+        var refused = new OffsetCommitRequest { GroupId = "alone" };
+        refused.Topics.Add(new() { Name = "read", Partitions = { new() { PartitionIndex = 9 } } });
+        consumer.CommitAlone("another", "read", 1);
+        Assert.Equal(ErrorCode.UnknownTopicOrPartition, consumer.Send(refused, 9).Topics[0].Partitions[0].ErrorCode);
         consumer.CommitAlone("alone", "read", 5);
         consumer.CommitAlone("alone", "read", 6);
         consumer.CommitAlone("alone", "read", 7);
@@ -73,7 +77,7 @@ public sealed class AuthorTests(GuardedBroker guarded) : IClassFixture<GuardedBr
         Assert.Equal(
             ["offsets-reset; partition 0: from 3 to 9", "offsets-deleted; partition 0", "group-deleted"],
             Admin.HistoryOf("alone").Skip(1));
-        Assert.Equal(4, Admin.HistoryOf("read").Count);
+        Assert.Equal(5, Admin.HistoryOf("read").Count);
         Assert.Empty(Admin.HistoryOf("never"));
     }
 
