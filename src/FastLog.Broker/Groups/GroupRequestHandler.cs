@@ -41,11 +41,7 @@ internal abstract class GroupRequestHandler<TRequest, TResponse>(
         context.Response.MarkWaiting();
         var reply = new GroupReply<TResponse>(context);
         var (origin, room) = (GroupOrigins.Of(context), context.Room);
-        Action<TResponse> give = complete is null ? reply.Give : response =>
-        {
-            complete(response);
-            reply.Give(response);
-        };
+        var give = complete is null ? reply.Give : complete + reply.Give;
         var hasRun = groups.Shards.RunOrQueue(
             GroupOf(request),
             (shard, turn) => Decide(
