@@ -99,7 +99,12 @@ public sealed partial class OffsetProtocol
     /// <summary>Whether the turn has gone into moving offsets, so that its client has to ask again.</summary>
     private bool TryMoveKept(Turn turn, string groupId)
     {
-        MoveKept(turn, groupId);
+        // Every commit comes here, and merely entering MoveKept allocates its closure.
+        if (turn.Topics.HasDeleted)
+        {
+            MoveKept(turn, groupId);
+        }
+
         return turn.Records.Count > 0;
     }
 }
