@@ -18,7 +18,7 @@ internal sealed partial class Scenario
         Await(() => Cluster.LeaderOf(name, 0) is not null, what: $"topic {name}");
     }
 
-    /// <summary>Twice a second, creates a topic on all brokers and deletes the one before.</summary>
+    /// <summary>Twice a second, creates a topic on all brokers and deletes the one before, or purges it.</summary>
     /// <param name="goesOn">Ends that when it is false.</param>
     /// <param name="onReplaced">Is told of each new topic, once the one before is deleted.</param>
     public void ReplaceTopics(Func<bool> goesOn, Action<string> onReplaced)
@@ -36,7 +36,8 @@ internal sealed partial class Scenario
             {
                 var topic = Cluster.Plan.NewTopic($"brief-{number}", Cluster.Plan.BrokersCount, []);
                 var created = await controller.CreateTopicsAsync([topic], false);
-                var deleted = await controller.DeleteTopicsAsync([new($"brief-{number - 1}", Guid.Empty)]);
+                var deleted = await controller.DeleteTopicsAsync(
+                    [new($"brief-{number - 1}", Guid.Empty) { IsPurged = number % 2 == 0 }]);
                 if (created[0].Error == ErrorCode.None && deleted[0].Error == ErrorCode.None)
                 {
                     onReplaced(topic.Name);
