@@ -27,9 +27,9 @@ public sealed record TeamExport(TeamFile File, IReadOnlyList<string> Omissions)
         var quotas = isAll || users.Count > 0 ? await survey.ReadQuotasAsync().ConfigureAwait(false) : [];
         var file = new TeamFile
         {
-            Topics = [.. topics.Select(topic => topic with { Configs = WithoutThrottles(topic.Configs) })],
+            Topics = [.. topics.Select(topic => topic with { Configs = WithoutMoves(topic.Configs) })],
             BrokerConfigs =
-                isAll ? WithoutThrottles(await survey.ReadBrokerConfigsAsync().ConfigureAwait(false)) : null,
+                isAll ? WithoutMoves(await survey.ReadBrokerConfigsAsync().ConfigureAwait(false)) : null,
             Acls = [.. acls.Where(acl => isAll || principals.Contains(KafkaPrincipal.Parse(acl.Principal)!))],
             Quotas =
             [
@@ -40,6 +40,6 @@ public sealed record TeamExport(TeamFile File, IReadOnlyList<string> Omissions)
         return new(file, survey.Refusals);
     }
 
-    private static Dictionary<string, string> WithoutThrottles(IReadOnlyDictionary<string, string> configs) =>
-        configs.Where(config => !TeamPlan.IsThrottle(config.Key)).ToDictionary();
+    private static Dictionary<string, string> WithoutMoves(IReadOnlyDictionary<string, string> configs) =>
+        configs.Where(config => !TeamPlan.IsOfMoves(config.Key)).ToDictionary();
 }

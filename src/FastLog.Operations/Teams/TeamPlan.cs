@@ -22,11 +22,6 @@ internal sealed class TeamPlan
     public TeamPlan(TeamFile wanted, TeamFile present, Pruning pruning)
     {
         (_wanted, _pruning) = (wanted, pruning);
-        if (wanted.BrokerConfigs is { } configs)
-        {
-            PlanConfigs(ConfigResourceType.Broker, "", configs, present.BrokerConfigs!);
-        }
-
         var topics = present.Topics.ToDictionary(topic => topic.Name);
         foreach (var topic in wanted.Topics)
         {
@@ -40,6 +35,16 @@ internal sealed class TeamPlan
             }
         }
 
+        // A topic gets its own retention before the default changes, and loses it only afterwards, so that no record
+        // falls under a default that was not meant for it. New topics meet the rules that they were validated with.
+        var removals = Steps.FindAll(step => step.Changes.Any(change => change.Action == TeamChange.Remove));
+        Steps.RemoveAll(removals.ToHashSet().Contains);
+        if (wanted.BrokerConfigs is { } configs)
+        {
+            PlanConfigs(ConfigResourceType.Broker, "", configs, present.BrokerConfigs!);
+        }
+
+        Steps.AddRange(removals);
         PlanQuotas(present.Quotas);
 
         // ACLs come last, because they may take away the rights that the other steps need.
@@ -54,8 +59,10 @@ internal sealed class TeamPlan
     /// <summary>Differences that no request can remove.</summary>
     public List<string> Problems { get; } = [];
 
-    /// <summary>A throttle belongs to the reassignment that has set it, so it is neither exported nor pruned.</summary>
-    public static bool IsThrottle(string key) => key.Contains(".replication.throttled.", StringComparison.Ordinal);
+    /// <summary>A throttle, and the plan of automatic balancing, belong to the moves that are under way. They are
+    /// neither exported nor pruned.</summary>
+    public static bool IsOfMoves(string key) =>
+        key == "auto.balance.plan" || key.Contains(".replication.throttled.", StringComparison.Ordinal);
 
     /// <summary>Brokers show a value in their own spelling, such as 0.5 for 0.50, and true for TRUE.</summary>
     public static bool AreSame(string one, string other)
@@ -138,7 +145,7 @@ internal sealed class TeamPlan
 
         // Controllers set min.insync.replicas by themselves, and removing it would make writes less safe.
         var extra = present.Where(config => !wanted.ContainsKey(config.Key))
-            .Where(config => !IsThrottle(config.Key) && config.Key != "min.insync.replicas");
+            .Where(config => !IsOfMoves(config.Key) && config.Key != "min.insync.replicas");
         List<TeamChange> changes =
         [
             .. from config in wanted

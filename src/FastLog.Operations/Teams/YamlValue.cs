@@ -13,13 +13,14 @@ internal sealed class YamlValue
 {
     private const int DepthMax = 16;
     private const int SizeMax = 2_000_000;
+    private const int CharsPerValue = 16;
 
     private readonly long _line;
     private string? _text;
     private List<YamlValue>? _items;
     private OrderedDictionary<string, (YamlValue Key, YamlValue Value)>? _fields;
 
-    // How many values it has, with aliases written out.
+    // How many values it has, with aliases written out. A long text counts as many, since lists of texts are joined.
     private int _size = 1;
 
     private YamlValue(long line) => _line = line;
@@ -107,6 +108,7 @@ internal sealed class YamlValue
         {
             var isNull = scalar is { Style: ScalarStyle.Plain, Tag.IsEmpty: true, Value: "" or "~" or "null" };
             value._text = isNull ? null : PropertiesFile.RequireText(scalar.Value, (int)value._line);
+            value._size += scalar.Value.Length / CharsPerValue;
         }
         else if (start is SequenceStart)
         {

@@ -97,6 +97,21 @@ public sealed class ApplyTests
         }
     }
 
+    [Fact]
+    public async Task An_export_with_a_rule_and_an_older_topic_is_applied_whole()
+    {
+        await using var broker = await SecuredBroker.StartAsync();
+        await using var root = new AdminClient(broker.OptionsOf("root"));
+        const string Exported = """
+            topics: [{ name: old, partitions: 2 }]
+            brokerConfigs: { topic.rules.max.partitions: 1 }
+            """;
+
+        Assert.True(await ApplyAsync(root, Exported) is { Executed: true, Problems: [] });
+        Assert.True(await ApplyAsync(root, Exported) is { Changes: [], Problems: [] });
+        Assert.True(await ApplyAsync(root, "topics: [{name: new, partitions: 2}]") is { Problems.Count: 1 });
+    }
+
     private static Task<TeamApply> ApplyAsync(
         AdminClient admin, string text, Pruning? pruning = null, bool execute = true) =>
         TeamApply.RunAsync(admin, TeamFile.Parse(text), pruning ?? new(), execute, Wait.Timeout());

@@ -34,8 +34,10 @@ public sealed class TeamFileTests
     public void Nesting_and_aliases_have_bounds()
     {
         var doubling = string.Concat(Enumerable.Range(1, 60).Select(n => $"a{n}: &a{n} [*a{n - 1}, *a{n - 1}]\n"));
+        var (longText, aliases) = (new string('x', 10_000), string.Concat(Enumerable.Repeat(", *a", 4_000)));
 
         Assert.Contains("too many", Fault($"a0: &a0 x\n{doubling}"), StringComparison.Ordinal);
+        Assert.Contains("too many", Fault($"brokerConfigs: {{a: [&a {longText}{aliases}]}}"), StringComparison.Ordinal);
         Assert.Contains("too deeply", Fault(new string('[', 2_000) + new string(']', 2_000)), StringComparison.Ordinal);
 
         static string Fault(string text) => Assert.Throws<FormatException>(() => TeamFile.Parse(text)).Message;
@@ -81,6 +83,23 @@ public sealed class TeamFileTests
     [InlineData("zone-a", "Zone-A", false)]
     public void A_value_equals_the_brokers_spelling_of_it(string typed, string shown, bool areSame) =>
         Assert.Equal(areSame, TeamPlan.AreSame(typed, shown));
+
+    [Fact]
+    public void A_topic_gets_its_own_retention_before_the_default_changes_and_loses_it_afterwards()
+    {
+        var present = TeamFile.Parse("""
+            topics: [{ name: loses, configs: { retention.ms: 9 } }, { name: gets }]
+            brokerConfigs: { log.retention.ms: 5, auto.balance.plan: "{}" }
+            """);
+        var wanted = TeamFile.Parse("""
+            topics: [{ name: loses }, { name: gets, configs: { retention.ms: 5 } }]
+            brokerConfigs: { log.retention.ms: 1 }
+            """);
+
+        var changes = new TeamPlan(wanted, present, new(Configs: true)).Steps.SelectMany(step => step.Changes);
+
+        Assert.Equal(["add gets", "change all", "remove loses"], changes.Select(one => $"{one.Action} {one.Name}"));
+    }
 
     [Fact]
     public void Pruning_spares_other_teams_throttles_and_the_minimum_of_replicas()
