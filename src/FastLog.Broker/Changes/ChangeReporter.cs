@@ -66,7 +66,6 @@ public sealed class ChangeReporter(IControllerChannel channel, TimeProvider time
             }
         }
 
-        prompt.ForEach(change => logger.LogInformation("Change: {Change}", change));
         return SendAsync(prompt);
     }
 
@@ -89,6 +88,7 @@ public sealed class ChangeReporter(IControllerChannel channel, TimeProvider time
             return;
         }
 
+        changes.ForEach(change => logger.LogInformation("Change: {Change}", change));
         Task recorded;
         bool wasSending;
         lock (_gate)

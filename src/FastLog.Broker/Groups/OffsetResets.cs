@@ -29,8 +29,10 @@ internal sealed class OffsetResets
     public Func<OffsetCommitResponse, IEnumerable<Change>>? Find(
         in RequestContext context, OffsetTable offsets, long wallMs, OffsetCommitRequest request)
     {
+        // Only the generation tells a member: an empty group takes a commit without one, whatever member it names.
         // A mirror follows the offsets of all groups of its source, which would push every real reset out.
-        if (request.MemberId.Length > 0 || (context.Header.ClientId == "fastlog-mirror-sync" && context.MayBeNode()))
+        if (request.GenerationIdOrMemberEpoch >= 0
+            || (context.Header.ClientId == "fastlog-mirror-sync" && context.MayBeNode()))
         {
             return null;
         }

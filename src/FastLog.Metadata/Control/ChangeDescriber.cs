@@ -163,7 +163,9 @@ internal sealed class ChangeDescriber(MetadataImage image, Author author)
         var kind = type == ConfigResourceType.Topic && _createdNames.Contains(name) ? TopicCreated
             : key.Contains("replication.throttled.", StringComparison.Ordinal) ? ThrottleChanged
             : ConfigChanged;
-        return key == BalanceConfig.PlanKey ? null : new(kind, Word(type), name.Length > 0 ? name : "*", [what]);
+        return key == BalanceConfig.PlanKey && author.IsNode
+            ? null
+            : new(kind, Word(type), name.Length > 0 ? name : "*", [what]);
     }
 
     private Change OfQuota(ClientQuotaRecord quota)

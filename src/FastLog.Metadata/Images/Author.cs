@@ -6,6 +6,8 @@ namespace FastLog.Metadata.Images;
 /// <param name="ClientId">The client id of the request.</param>
 public sealed record Author(string User, string Address, string ClientId)
 {
+    private const string NodeUser = "FastLog";
+
     private static readonly AsyncLocal<Author?> OfFlow = new();
 
     /// <summary>
@@ -21,6 +23,9 @@ public sealed record Author(string User, string Address, string ClientId)
     /// <summary>Whether the client only used a topic, which the broker then created for it.</summary>
     public bool IsAutomatic { get; init; }
 
+    /// <summary>Whether it is a part of a node, and no client.</summary>
+    internal bool IsNode => User == NodeUser;
+
     /// <summary>A part of a node. Its name is no principal, so no client can have it.</summary>
-    public static Author OfNode(string part) => new("FastLog", "", part);
+    public static Author OfNode(string part) => new(NodeUser, "", part);
 }

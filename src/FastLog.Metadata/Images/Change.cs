@@ -88,11 +88,15 @@ public sealed record Change(string Kind, string ResourceType, string Resource, I
         $"{Kind} {ResourceType} '{Resource}'{(Topic.Length > 0 ? $" on '{Topic}'" : "")} by {Author.User} from "
         + $"'{Author.Address}' with client '{Author.ClientId}'{string.Concat(Details.Select(one => $"; {one}"))}";
 
-    /// <summary>One entry for this one and its repeat, which has the last word on each partition.</summary>
+    /// <summary>One entry for this one and its repeat, which has the last word on each partition. Earlier resets stay
+    /// behind the newest, because whoever has to undo several needs to know where the group was before the first.
+    /// </summary>
     internal Change Merge(Change repeat) => this with
     {
         Details = ChangeKinds.IsByPartition(Kind)
-            ? Bounded(repeat.Details.Concat(Details).DistinctBy(one => one.Split(':')[0]).OrderBy(one => one == More))
+            ? Bounded(repeat.Details.Concat(Details)
+                .DistinctBy(one => Kind == ChangeKinds.OffsetsReset ? one : one.Split(':')[0])
+                .OrderBy(one => one == More))
             : Details,
         TimeMs = Math.Max(TimeMs, repeat.TimeMs),
         FirstTimeMs = Math.Min(FirstTimeMs, repeat.FirstTimeMs),

@@ -42,12 +42,14 @@ public sealed class ChangeHistory
     public ChangeHistory With(IEnumerable<Change> changes) =>
         changes.Aggregate(this, (history, change) => history.With(change));
 
-    /// <summary>Adds a change. The oldest entries of its kind make room for it.</summary>
+    /// <summary>Adds a change. The oldest entries of its kind make room for it. A user who has half of the kind's room
+    /// gives up their own, so that nobody can erase the history of others with a flood of changes.</summary>
     public ChangeHistory With(Change change)
     {
         var numbers = _numbers;
-        var (entries, bytes) = _kinds.GetValueOrDefault(change.Kind)
-            ?? new(ImmutableSortedDictionary<long, Change>.Empty, 0);
+        var (entries, bytes, ofUsers) = _kinds.GetValueOrDefault(change.Kind)
+            ?? new(ImmutableSortedDictionary<long, Change>.Empty, 0, []);
+        var user = change.Author.User;
         if (Find(change) is { } earlier)
         {
             Remove(earlier);
@@ -55,16 +57,26 @@ public sealed class ChangeHistory
         }
 
         (entries, numbers) = (entries.Add(_nextNumber, change), numbers.Add(change, _nextNumber));
-        bytes += SizeOf(change);
+        Count(user, SizeOf(change));
         while (bytes > KindBytesMax)
         {
-            Remove(entries.First().Value);
+            var hasHalf = ofUsers[user] > KindBytesMax / 2;
+            Remove(entries.Values.First(entry => !hasHalf || entry.Author.User == user));
         }
 
-        return new(_kinds.SetItem(change.Kind, new(entries, bytes)), numbers, _nextNumber + 1);
+        return new(_kinds.SetItem(change.Kind, new(entries, bytes, ofUsers)), numbers, _nextNumber + 1);
 
-        void Remove(Change entry) =>
-            (entries, numbers, bytes) = (entries.Remove(numbers[entry]), numbers.Remove(entry), bytes - SizeOf(entry));
+        void Remove(Change entry)
+        {
+            (entries, numbers) = (entries.Remove(numbers[entry]), numbers.Remove(entry));
+            Count(entry.Author.User, -SizeOf(entry));
+        }
+
+        void Count(string owner, int added)
+        {
+            var owned = ofUsers.GetValueOrDefault(owner) + added;
+            (bytes, ofUsers) = (bytes + added, owned > 0 ? ofUsers.SetItem(owner, owned) : ofUsers.Remove(owner));
+        }
     }
 
     private static int SizeOf(Change change) =>
@@ -82,5 +94,6 @@ public sealed class ChangeHistory
         change.Author,
         ChangeKinds.IsByPartition(change.Kind) ? "" : string.Join('\n', change.Details));
 
-    private sealed record Kept(ImmutableSortedDictionary<long, Change> Entries, int Bytes);
+    private sealed record Kept(
+        ImmutableSortedDictionary<long, Change> Entries, int Bytes, ImmutableDictionary<string, int> BytesOfUsers);
 }

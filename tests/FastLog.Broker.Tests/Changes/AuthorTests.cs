@@ -65,7 +65,7 @@ public sealed class AuthorTests(GuardedBroker guarded) : IClassFixture<GuardedBr
         Assert.Equal(["offsets-reset; partition 0: to 5"], Admin.HistoryOf("alone"));
 
         consumer.CommitAlone("alone", "read", 2);
-        Assert.Equal(["offsets-reset; partition 0: from 7 to 2"], Admin.HistoryOf("alone"));
+        Assert.Equal(["offsets-reset; partition 0: from 7 to 2; partition 0: to 5"], Admin.HistoryOf("alone"));
 
         Admin.CommitAlone("alone", "read", 3);
         Admin.CommitAlone("alone", "read", 9);
@@ -75,10 +75,25 @@ public sealed class AuthorTests(GuardedBroker guarded) : IClassFixture<GuardedBr
         Admin.Send(new DeleteGroupsRequest { GroupsNames = { "alone", "never" } }, 2);
 
         Assert.Equal(
-            ["offsets-reset; partition 0: from 3 to 9", "offsets-deleted; partition 0", "group-deleted"],
+            [
+                "offsets-reset; partition 0: from 3 to 9; partition 0: from 2 to 3",
+                "offsets-deleted; partition 0",
+                "group-deleted",
+            ],
             Admin.HistoryOf("alone").Skip(1));
         Assert.Equal(5, Admin.HistoryOf("read").Count);
         Assert.Empty(Admin.HistoryOf("never"));
+    }
+
+    [Fact]
+    public void A_reset_is_recorded_although_it_names_a_member()
+    {
+        Admin.CreateTopic("named");
+        using var tool = guarded.ConnectAs("root");
+
+        tool.CommitAlone("left", "named", 5, member: "gone");
+
+        Assert.Equal(["offsets-reset; partition 0: to 5"], Admin.HistoryOf("left"));
     }
 
     [Fact]

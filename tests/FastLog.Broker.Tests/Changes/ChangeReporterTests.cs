@@ -4,7 +4,6 @@ using FastLog.Broker.Tests.Forwarding;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FastLog.Broker.Tests.Changes;
 
@@ -13,9 +12,10 @@ public sealed class ChangeReporterTests
     private readonly ManualClock _time = new();
     private readonly FakeChannel _channel = new();
     private readonly ConcurrentQueue<Change> _recorded = [];
+    private readonly RecordingLogger _log = new();
     private readonly ChangeReporter _reporter;
 
-    public ChangeReporterTests() => _reporter = new(_channel, _time, NullLogger.Instance);
+    public ChangeReporterTests() => _reporter = new(_channel, _time, _log);
 
     [Fact]
     public async Task Steady_repeats_are_reported_once_in_a_period_and_at_a_stop()
@@ -31,6 +31,7 @@ public sealed class ChangeReporterTests
 
         Wait.Until(() => _recorded.Count == 5);
         Assert.Equal([1, 1, 1, 7, 10], _recorded.Select(change => change.Count));
+        Assert.Equal(_recorded.Select(change => $"Change: {change}"), _log.Lines);
     }
 
     [Fact]

@@ -17,9 +17,9 @@ internal static class ChangeRequests
         .ConvertAll(change => string.Join("; ", change.Details.Prepend(change.Kind)));
 
     /// <summary>Commits as no member of the group, once it has a coordinator.</summary>
-    public static void CommitAlone(this TestClient client, string group, string topic, long offset)
+    public static void CommitAlone(this TestClient client, string group, string topic, long offset, string member = "")
     {
-        var commit = new OffsetCommitRequest { GroupId = group };
+        var commit = new OffsetCommitRequest { GroupId = group, MemberId = member };
         commit.Topics.Add(new() { Name = topic, Partitions = { new() { CommittedOffset = offset } } });
         client.Send(new FindCoordinatorRequest { Key = group }, 3);
         Wait.Until(() => client.Send(commit, 9).Topics[0].Partitions[0].ErrorCode == ErrorCode.None);

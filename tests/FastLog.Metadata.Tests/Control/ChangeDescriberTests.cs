@@ -62,6 +62,17 @@ public sealed class ChangeDescriberTests
                 .Select(one => one.Record)]);
     }
 
+    [Fact]
+    public void The_plan_of_automatic_balancing_is_described_only_when_a_client_changes_it()
+    {
+        var plan = new ConfigRecord { ResourceType = 4, ResourceName = "", Name = "auto.balance.plan", Value = null };
+        var ofClient = new ChangeDescriber(_cluster.Image, new("User:ann", "10.0.0.1", "admin"));
+
+        Assert.Equal(
+            ["auto.balance.plan deleted"], Assert.Single(ofClient.Describe([RecordVersions.Versioned(plan)])).Details);
+        Assert.Empty(Make(plan));
+    }
+
     private List<string> Make(params IMetadataRecord[] records)
     {
         var versioned = records.Select(RecordVersions.Versioned).ToList();

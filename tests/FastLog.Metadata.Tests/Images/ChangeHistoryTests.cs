@@ -17,6 +17,24 @@ public sealed class ChangeHistoryTests
         Assert.Equal(("orders", $"t{5_002 - names.Count}", "t5000"), (names[0], names[1], names[^1]));
     }
 
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(5_000, 1_000)]
+    public void A_flood_of_one_user_leaves_half_of_a_kind_to_the_others(int ofAnn, int keptMin)
+    {
+        var bob = Ann with { User = "User:bob" };
+
+        var history = ChangeHistory.Empty.With(Deletions(ofAnn, Ann)).With(Deletions(5_000, bob));
+
+        var names = history.All.ToLookup(change => change.Author, change => change.Resource);
+        Assert.InRange(names[Ann].Count(), keptMin, ofAnn);
+        Assert.InRange(history.All.Count(), 2_000, 3_000);
+        Assert.Equal(($"t{ofAnn}", "t5000"), (names[Ann].Last(), names[bob].Last()));
+
+        static IEnumerable<Change> Deletions(int count, Author author) => Enumerable.Range(1, count)
+            .Select(number => Of(ChangeKinds.TopicDeleted, $"t{number}", number).By(author, number));
+    }
+
     [Fact]
     public void Repeats_are_merged_by_partition_but_other_authors_and_other_values_are_not()
     {
