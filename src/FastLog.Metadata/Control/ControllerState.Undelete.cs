@@ -95,15 +95,19 @@ public sealed partial class ControllerState
         return new([RecordVersions.Versioned(DeletionRecords.End(deletion.Id, request.ProducerId, end))], new());
     }
 
-    // An undo changes nothing that a rule judges, except for a new name.
+    // An undo under the old name changes nothing that a rule judges.
     private Refusal? CheckRestoredName(MetadataImage image, TopicImage topic, string name) =>
         new TakenNames(image).Check(name)
-        ?? (name == topic.Name ? null : new PolicyCheck(_options, image).OfName(name))
-        ?? (InternalTopics.IsInternal(name)
-            ? new Refusal(ErrorCode.InvalidTopicException, $"'{name}' is the name of an internal topic.")
-            : topic.Remote is not null && WhyNoTiering(image, name, topic.Overrides) is { } fault
-                ? new Refusal(ErrorCode.InvalidConfig, fault)
-                : null);
+        ?? (name == topic.Name ? null : CheckNewName(image, topic, name))
+        ?? (topic.Remote is not null && WhyNoTiering(image, name, topic.Overrides) is { } fault
+            ? new Refusal(ErrorCode.InvalidConfig, fault)
+            : null);
+
+    // Otherwise the right to create topics would be enough to fill the schema registry with records of one's own.
+    private Refusal? CheckNewName(MetadataImage image, TopicImage topic, string name) =>
+        SystemTopic.Find(name) is null
+            ? new PolicyCheck(_options, image).OfRenamed(topic, name)
+            : new Refusal(ErrorCode.InvalidTopicException, $"'{name}' is the name of an internal topic.");
 
     private static Refusal? CheckCopies(MetadataImage image, TopicImage topic, AlterDeletedTopicRequest request)
     {

@@ -21,7 +21,12 @@ internal sealed class PolicyCheck(ControllerOptions options, MetadataImage image
             ?? _rules.CheckReplicas(replicasCount)
             ?? CheckConfigs(null, overrides));
 
-    public Refusal? OfName(string topic) => Refuse(topic, _rules.CheckName(topic));
+    /// <summary>A deleted topic comes back under another name. If its old name spared it, it is new to all rules.
+    /// </summary>
+    public Refusal? OfRenamed(TopicImage topic, string name) => IsSpared(topic.Name)
+        ? OfNewTopic(
+            name, topic.PartitionsCount, topic.Partitions.ToArray().Min(one => one.ReplicationFactor), topic.Overrides)
+        : Refuse(name, _rules.CheckName(name));
 
     public Refusal? OfPartitions(string topic, int count) => Refuse(topic, _rules.CheckPartitions(count));
 
@@ -67,8 +72,10 @@ internal sealed class PolicyCheck(ControllerOptions options, MetadataImage image
                 : config.Settings;
     }
 
+    private bool IsSpared(string topic) => SystemTopic.Find(topic) is not null || _rules.Exempts(topic);
+
     private Refusal? Refuse(string topic, string? broken) =>
-        broken is null || SystemTopic.Find(topic) is not null || _rules.Exempts(topic)
+        broken is null || IsSpared(topic)
             ? null
             : new(ErrorCode.PolicyViolation, $"Topic '{topic}' breaks the rule {broken}.");
 }

@@ -100,7 +100,31 @@ public sealed class UndeleteTests
 
         Assert.Equal(ErrorCode.ReplicaNotAvailable, Restore("t", brokerEpoch: 99).ErrorCode);
         Assert.Equal(ErrorCode.InvalidTopicException, Restore(InternalTopics.ConsumerOffsets).ErrorCode);
+        Assert.Equal(ErrorCode.InvalidTopicException, Restore(InternalTopics.Schemas).ErrorCode);
         Assert.Equal(0, Image.TopicsCount);
+    }
+
+    // The topic keeps its records for 5 ms, which the rules forbid by now.
+    [Theory]
+    [InlineData("none", "t", ErrorCode.None)]
+    [InlineData("none", "team-t", ErrorCode.None)]
+    [InlineData("none", "u", ErrorCode.PolicyViolation)]
+    [InlineData("t|u", "u", ErrorCode.None)]
+    [InlineData("t|u", "team-t", ErrorCode.PolicyViolation)]
+    public void An_old_topic_may_come_back_but_an_exempt_name_is_no_way_round_the_rules(
+        string exempt, string name, ErrorCode expected)
+    {
+        ConfigOperation[] rules =
+        [
+            new("topic.rules.min.retention.ms", ConfigOperationKind.Set, "1000"),
+            new("topic.rules.name.pattern", ConfigOperationKind.Set, "team-.*"),
+            new("topic.rules.exempt.pattern", ConfigOperationKind.Set, exempt),
+        ];
+        var alteration = new ConfigAlteration(ConfigResource.AllBrokers, rules, false);
+        Assert.Equal(ErrorCode.None, _cluster.Alter(alteration).Error);
+        Delete();
+
+        Assert.Equal(expected, Restore(name).ErrorCode);
     }
 
     private void Delete(string name = "t") => _cluster.Apply(_cluster.State
