@@ -18,7 +18,7 @@ internal sealed record DeletedTopicMarkers(EndDeletedTransactionRequest Report, 
     private static readonly TimeSpan ReportTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>A transaction knows its partitions by name, so all deletions of those names since it began count.
-    /// </summary>
+    /// A topic that has its name back is owed nothing: it gets its markers as any other.</summary>
     /// <param name="image">The cluster.</param>
     /// <param name="order">The transaction.</param>
     /// <param name="remaining">Its partitions that have not confirmed the marker.</param>
@@ -30,6 +30,7 @@ internal sealed record DeletedTopicMarkers(EndDeletedTransactionRequest Report, 
            let marker = order.Marker
            where order.StartMs <= deletion.DeletedMs + ClockErrorMsMax && !deletion.Ends.ContainsKey(marker.ProducerId)
            let heir = image.FindTopic(image.Deletions.LatestIdOf(deletion.Id))
+           where heir?.Name != topic.Key
            select new DeletedTopicMarkers(
                new()
                {
@@ -57,7 +58,9 @@ internal sealed record DeletedTopicMarkers(EndDeletedTransactionRequest Report, 
         }
         catch (Exception e) when (e is TimeoutException or OperationCanceledException)
         {
-            return false;
+            // A controller that was rolled back never answers. A restored topic has its markers by now, and the report
+            // would only spare it those of later transactions.
+            return Report.HeirId != Guid.Empty;
         }
     }
 }

@@ -31,10 +31,11 @@ internal static class MissedMarkers
         var withEnds = replica.Deletions.Any(deletion => !deletion.Ends.IsEmpty);
         foreach (var producer in withEnds ? replica.Log.ActiveProducers() : [])
         {
-            // Only the first deletion after a transaction's first record can say how it ended.
+            // Only the first deletion after a transaction's first record can say how it ended. A record that is gone
+            // has no epoch any more, and must not pass for one from before the deletion.
             if (producer.CurrentTransactionStartOffset is >= 0 and var firstOffset
-                && replica.Deletions.LastOrDefault(
-                    one => replica.Log.EpochOf(firstOffset) < one.FirstEpochs[replica.Index]) is { } deletion
+                && replica.Log.EpochOf(Math.Max(firstOffset, replica.Log.LogStartOffset)) is var epoch
+                && replica.Deletions.LastOrDefault(one => epoch < one.FirstEpochs[replica.Index]) is { } deletion
                 && deletion.Ends.TryGetValue(producer.ProducerId, out var end)
                 && producer.ProducerEpoch <= end.ProducerEpoch)
             {

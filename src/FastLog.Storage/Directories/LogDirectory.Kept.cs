@@ -76,6 +76,16 @@ public sealed partial class LogDirectory
     {
         log.CloseWhileOthersRun(isOneOfMany);
         var (partition, path) = (log.Partition, PathOf(log.Partition));
+
+        // Segments that wait for their removal would be missed in the renamed folder, and fill the disk unseen.
+        foreach (var name in _files.ListFiles(path))
+        {
+            if (name.EndsWith(SegmentNames.Deleted, StringComparison.Ordinal))
+            {
+                _files.DeleteFile(Path.Combine(path, name));
+            }
+        }
+
         var kept = new KeptLog(
             DeletedDirectoryName.Of(partition, NodeEnvironment.Current.NewId()),
             log.TopicId,

@@ -67,7 +67,7 @@ internal sealed partial class Scenario
         var topic = request.Topics.Add();
         topic.Name = BrokerCluster.Topic;
         topic.Partitions.Add().Offset = endOffset;
-        Cluster.Tiers!.LedgerOf(0).AllowStart(endOffset);
+        Cluster.Tiers?.LedgerOf(0).AllowStart(endOffset);
         var error = Ask(Partition.Leader, request).Topics[0].Partitions[0].ErrorCode;
         Expect(error == ErrorCode.None, $"a deletion, not {error}");
     }

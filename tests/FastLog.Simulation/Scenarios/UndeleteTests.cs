@@ -157,14 +157,7 @@ public sealed class UndeleteTests
     public void An_open_transaction_ends_as_its_producer_says(bool commits, bool endsAfterRestore) =>
         Scenario.Run(Plans.Brokers(1), s =>
         {
-            s.StartCluster();
-            s.Cluster.CreateTopic(InternalTopics.TransactionState, 1);
-            var init = new InitProducerIdRequest { TransactionalId = "x", TransactionTimeoutMs = 60_000 };
-            var producer = new InitProducerIdResponse();
-            s.Await(() => (producer = s.Ask(1, init)).ErrorCode == ErrorCode.None);
-            var batch = TestBatches.Make(
-                producerId: producer.ProducerId, producerEpoch: 0, baseSequence: 0, isTransactional: true);
-            s.Expect(Produce(s, batch, "x").ErrorCode == ErrorCode.None);
+            var producerId = StartWithOpenTransaction(s);
 
             // The new topic of the old name takes the marker.
             var id = s.Delete();
@@ -174,9 +167,7 @@ public sealed class UndeleteTests
                 s.Undelete(id, newName: "back");
             }
 
-            var end = new EndTxnRequest { TransactionalId = "x", Committed = commits };
-            end.ProducerId = producer.ProducerId;
-            s.Expect(s.Ask(1, end).ErrorCode == ErrorCode.None);
+            EndTransaction(s, producerId, commits);
             s.Await(() => s.Cluster.Image.Deletions.Find(id)!.Ends.Count == 1);
             if (!endsAfterRestore)
             {
@@ -190,6 +181,65 @@ public sealed class UndeleteTests
             List<AbortedTransaction> aborted = [];
             restored.Log.AbortedTransactions(0, 2, aborted);
             s.Expect(aborted.Count == (commits ? 0 : 1));
+        });
+
+    [Theory]
+    [InlineData(Topic)]
+    [InlineData("back")]
+    public void A_transaction_in_a_restored_topic_completes_without_a_controller(string name) =>
+        Scenario.Run(Plans.Brokers(1), s =>
+        {
+            var producerId = StartWithOpenTransaction(s);
+            s.Undelete(s.Delete(), newName: name);
+            var restored = s.Node(1).Replicas!.Find(name, 0)!;
+            s.Kill(101);
+
+            EndTransaction(s, producerId, commits: true);
+
+            s.Await(() => restored.LastStableOffset == 2 && TryInit(s).ErrorCode == ErrorCode.None);
+        });
+
+    [Fact]
+    public void A_later_transaction_whose_records_are_deleted_does_not_end_like_the_one_before() =>
+        Scenario.Run(Plans.Brokers(1), s =>
+        {
+            var producerId = StartWithOpenTransaction(s);
+            var id = s.Delete();
+
+            // Without the second version of transactions, a producer keeps its epoch.
+            var end = new EndDeletedTransactionRequest { TopicId = id, ProducerId = producerId, IsCommitted = true };
+            s.Cluster.Decide(controller => controller.EndDeletedTransactionAsync(end).AsTask());
+            s.Await(() => s.Cluster.Image.Deletions.Find(id)!.Ends.Count == 1);
+            s.Undelete(id);
+            WriteInTransaction(s, producerId, sequence: 1);
+            WriteInTransaction(s, producerId, sequence: 2);
+            s.DeleteRecords(endOffset: 3);
+
+            s.Stop(1);
+            s.Start(1);
+
+            s.Await(() => s.Node(1).Replicas!.Find(Topic, 0) is not null);
+            s.Expect(s.LogOf(1)!.LogEndOffset == 4);
+        });
+
+    [Fact]
+    public void Segments_that_were_deleted_just_before_their_topic_are_not_kept() =>
+        Scenario.Run(Plans.Brokers(1) with { SegmentBytes = 1_000 }, s =>
+        {
+            s.StartCluster();
+            s.Write(30);
+            s.Cluster.ForgetRecords();
+            s.DeleteRecords(endOffset: 30);
+            var directory = s.Node(1).Replicas!.Directories[0];
+            s.Await(() => HasDeletedFiles($"{directory.DirectoryPath}/{Topic}-0"));
+
+            var id = s.Delete();
+            s.Await(() => s.Keeps(1, id));
+
+            s.Expect(!HasDeletedFiles(directory.Kept.PathOf(directory.Kept.Of(id)[0])));
+
+            bool HasDeletedFiles(string folder) =>
+                s.Node(1).Disk.ListFiles(folder).Any(name => name.EndsWith(".deleted", StringComparison.Ordinal));
         });
 
     [Fact]
@@ -247,6 +297,33 @@ public sealed class UndeleteTests
         s.Start(1);
         s.HangUp(1);
         return true;
+    }
+
+    // Returns the producer's id.
+    private static long StartWithOpenTransaction(Scenario s)
+    {
+        s.StartCluster();
+        s.Cluster.CreateTopic(InternalTopics.TransactionState, 1);
+        var producer = new InitProducerIdResponse();
+        s.Await(() => (producer = TryInit(s)).ErrorCode == ErrorCode.None);
+        WriteInTransaction(s, producer.ProducerId, sequence: 0);
+        return producer.ProducerId;
+    }
+
+    private static InitProducerIdResponse TryInit(Scenario s) =>
+        s.Ask(1, new InitProducerIdRequest { TransactionalId = "x", TransactionTimeoutMs = 60_000 });
+
+    private static void WriteInTransaction(Scenario s, long producerId, int sequence)
+    {
+        var batch = TestBatches.Make(
+            producerId: producerId, producerEpoch: 0, baseSequence: sequence, isTransactional: true);
+        s.Expect(Produce(s, batch, "x").ErrorCode == ErrorCode.None);
+    }
+
+    private static void EndTransaction(Scenario s, long producerId, bool commits)
+    {
+        var end = new EndTxnRequest { TransactionalId = "x", ProducerId = producerId, Committed = commits };
+        s.Expect(s.Ask(1, end).ErrorCode == ErrorCode.None);
     }
 
     private static ProduceResponse.PartitionProduceResponse Produce(
