@@ -94,7 +94,8 @@ internal sealed class SocketNetwork : INodeNetwork
             >= ApiKey.InitializeShareGroupState and <= ApiKey.ReadShareGroupStateSummary => _forShareState,
             ApiKey.Produce or ApiKey.CreateTopics => _forDeadLetters,
             _ when request is DescribeClusterRequest call && call.SchemaTopicId != Guid.Empty => _forSchemas,
-            // This one waits for a disk.
+            // These wait for a disk.
+            ApiKey.DescribeDeletedTopics => _forLag,
             _ when request is DescribeClusterRequest { UnreadFrom.Count: > 0 } => _forLag,
             _ => _forBrokers,
         };
