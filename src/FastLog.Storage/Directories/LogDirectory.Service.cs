@@ -51,7 +51,7 @@ public sealed partial class LogDirectory
         }
     }
 
-    /// <summary>Writes out the appends that have been in memory since the last pass. For the broker's scheduler.</summary>
+    /// <summary>Writes out the appends that have been in memory since the last pass.</summary>
     /// <param name="period">How long a pass over all logs may take. Without it, one call makes a whole pass.</param>
     /// <returns>When to call again.</returns>
     public TimeSpan WriteBehind(TimeSpan period = default)

@@ -37,7 +37,7 @@ internal sealed unsafe class ReclaimableMemory(byte* start) : IPageSource
 
     public Memory<byte> PieceAt(long position, int sizeInBytes) => new Piece(start + position, sizeInBytes).Memory;
 
-    // Memory that is read before it is written stays in small pages, and a direct write of those takes several requests.
+    // Memory that is read before it is written stays in small pages, whose direct write takes several requests.
     public void Renew(Memory<byte> piece)
     {
         Advise(piece, Libc.NotNeeded);
