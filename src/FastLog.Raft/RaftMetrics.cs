@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Globalization;
 
 namespace FastLog.Raft;
 
@@ -22,6 +23,12 @@ public static class RaftMetrics
             () => metadata.Leader.LeaderId,
             null,
             "The metadata quorum's leader, -1 for none.");
+        meter.CreateObservableGauge(
+            "fastlog.raft.voter",
+            () => metadata.Voters.Voters.Select(voter => new Measurement<int>(
+                1, new KeyValuePair<string, object?>("voter", voter.Id.ToString(CultureInfo.InvariantCulture)))),
+            null,
+            "1 for each controller that votes in the metadata quorum, whether it runs or not.");
         meter.CreateObservableGauge(
             "fastlog.raft.end.offset", () => metadata.EndOffset, null, "End offset of the metadata log.");
         meter.CreateObservableGauge(

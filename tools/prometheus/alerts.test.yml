@@ -1,10 +1,15 @@
 # For `promtool test rules`. In each case all is well for ten minutes, and then the trouble begins.
+# AlertTests.cs derives more cases from each: beside other clusters, and with series that end. For its healthy cluster
+# it continues the first term of each series' values, so that term must describe a state that can last.
 rule_files:
   - alerts.yml
 
 tests:
   - interval: 1m
     input_series:
+      - &running
+        series: up{job="fastlog",instance="z"}
+        values: 1x90
       - series: up{job="fastlog",instance="a"}
         values: 1x9 0x60
     promql_expr_test:
@@ -19,8 +24,104 @@ tests:
               action: "Read 'journalctl -u fastlog' there, and start the node."
               runbook: faults.md#a-node-is-down
 
+  # A job of any name is FastLog's if its target once answered as a node. The job "web" is not.
   - interval: 1m
     input_series:
+      - *running
+      - series: up{job="orders",instance="a"}
+        values: 1x9 0x80
+      - series: fastlog_ready{job="orders",instance="a"}
+        values: 1x9 stale
+      - series: up{job="web",instance="a"}
+        values: 1x9 0x80
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogDown
+        eval_time: 85m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: orders, instance: a }
+            exp_annotations:
+              summary: "a does not respond."
+              action: "Read 'journalctl -u fastlog' there, and start the node."
+              runbook: faults.md#a-node-is-down
+
+  - interval: 1m
+    input_series:
+      - series: up{job="fastlog",instance="a"}
+        values: 1x9 stale
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogClusterMissing
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: fastlog }
+            exp_annotations:
+              summary: "Prometheus finds no node of the cluster, so all other alerts stay silent."
+              action: "Look for pending pods with 'kubectl get pods', and check Prometheus' service discovery."
+              runbook: faults.md#a-node-is-down
+
+  # No pod was ever scheduled.
+  - interval: 1m
+    alert_rule_test:
+      - alertname: FastLogClusterMissing
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations:
+              summary: "Prometheus finds no node of the cluster, so all other alerts stay silent."
+              action: "Look for pending pods with 'kubectl get pods', and check Prometheus' service discovery."
+              runbook: faults.md#a-node-is-down
+
+  # In the job "fastlog/other" the broker is a target that does not respond, which has an alert of its own.
+  - interval: 1m
+    input_series:
+      - *running
+      - series: fastlog_cluster_brokers_fenced{job="fastlog",instance="a"}
+        values: 0x9 1x60
+      - series: fastlog_cluster_brokers_fenced{job="fastlog/other",instance="a"}
+        values: 0x9 1x60
+      - series: up{job="fastlog/other",instance="b"}
+        values: 1x9 0x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogBrokerMissing
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: fastlog }
+            exp_annotations:
+              summary: "The cluster counts a broker as down."
+              action: "Start the broker that 'fastlog cluster health' names, or unregister it if it was removed."
+              runbook: faults.md#a-node-is-down
+
+  - interval: 1m
+    input_series:
+      - *running
+      - series: fastlog_raft_voter{job="fastlog",instance="a",voter="1000"}
+        values: 1x70
+      - series: fastlog_raft_voter{job="fastlog",instance="a",voter="1001"}
+        values: 1x70
+      - series: fastlog_build_info{job="fastlog",instance="a",node="worker-7",exported_node="1000"}
+        values: 1x70
+      - series: fastlog_build_info{job="fastlog",instance="b",node="1001"}
+        values: 1x9 stale
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogControllerMissing
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: fastlog, voter: "1001" }
+            exp_annotations:
+              summary: "Prometheus does not find controller 1001."
+              action: "Start it if 'fastlog cluster health' names it. Otherwise add it to the cluster's scrape job."
+              runbook: faults.md#a-node-is-down
+
+  - interval: 1m
+    input_series:
+      - *running
       - series: fastlog_ready{job="fastlog",instance="a"}
         values: 1x9 0x60
     promql_expr_test:
@@ -37,6 +138,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_controller_active{job="fastlog",instance="a"}
         values: 1x9 0x60
     promql_expr_test:
@@ -54,6 +156,7 @@ tests:
   # In the job "other" the majority is lost, which has an alert of its own.
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_controller_silence_seconds{job="fastlog",instance="a"}
         values: 0x9 60+60x60
       - series: fastlog_controller_active{job="fastlog",instance="b"}
@@ -76,6 +179,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_cluster_ailments{job="fastlog",instance="a",kind="disk-slow"}
         values: 0x9 1x60
     promql_expr_test:
@@ -92,6 +196,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_queue_age_seconds{job="fastlog",instance="a",kind="disk",queue="/data"}
         values: 0x9 60+60x60
       - series: fastlog_queue_age_seconds{job="fastlog",instance="a",kind="mirror-sync",queue="mirrors"}
@@ -110,6 +215,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_backlog_growth_bytes_per_second{job="fastlog",instance="a",kind="upload",directory="/data"}
         values: 0x9 5000000x60
       - series: fastlog_backlog_growth_bytes_per_second{job="fastlog",instance="a",kind="replica",directory="/data"}
@@ -128,6 +234,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_partitions_offline{job="fastlog",instance="a"}
         values: 0x9 2x60
     promql_expr_test:
@@ -144,6 +251,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_partitions_under_min_isr{job="fastlog",instance="a"}
         values: 0x9 2x60
     promql_expr_test:
@@ -160,6 +268,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_partitions_under_replicated{job="fastlog",instance="a"}
         values: 0x9 2x60
     promql_expr_test:
@@ -176,6 +285,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_leader_elections_unclean_total{job="fastlog",instance="a"}
         values: 0x9 1x60
     promql_expr_test:
@@ -190,8 +300,30 @@ tests:
               action: "Tell the owners of the topics that acknowledged records may be lost."
               runbook: faults.md#after-an-unclean-election
 
+  # The pods were replaced, and the election came before the first scrape of the new one.
   - interval: 1m
     input_series:
+      - *running
+      - series: fastlog_leader_elections_unclean_total{job="fastlog",instance="a"}
+        values: 0x9 stale
+      - series: fastlog_leader_elections_unclean_total{job="fastlog",instance="b"}
+        values: _x12 1x78
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+      - { expr: ALERTS, eval_time: 80m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogUncleanElection
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: fastlog }
+            exp_annotations:
+              summary: "A replica that was not in sync became leader."
+              action: "Tell the owners of the topics that acknowledged records may be lost."
+              runbook: faults.md#after-an-unclean-election
+
+  - interval: 1m
+    input_series:
+      - *running
       - series: fastlog_replicas_refusing{job="fastlog",instance="a"}
         values: 0x9 1x60
     promql_expr_test:
@@ -208,6 +340,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_replicas_damaged_total{job="fastlog",instance="a"}
         values: 0x9 1x80
       - series: fastlog_replicas_damaged_total{job="fastlog",instance="b"}
@@ -232,6 +365,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_truncations_unclean_total{job="fastlog",instance="a"}
         values: 0x9 1x80
       - series: fastlog_truncations_unclean_total{job="fastlog",instance="b"}
@@ -256,6 +390,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_log_directories_offline{job="fastlog",instance="a"}
         values: 0x9 1x60
     promql_expr_test:
@@ -272,6 +407,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_journal_offline{job="fastlog",instance="a"}
         values: 0x9 1x60
     promql_expr_test:
@@ -288,6 +424,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_disk_free_bytes{job="fastlog",instance="a",directory="/data"}
         values: 50x9 5x60
       - series: fastlog_disk_size_bytes{job="fastlog",instance="a",directory="/data"}
@@ -306,6 +443,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_disk_free_bytes{job="fastlog",instance="a",directory="/data"}
         values: 1000x9 1000-10x60
     promql_expr_test:
@@ -322,6 +460,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_commit_seconds_bucket{job="fastlog",instance="a",directory="/data",le="0.1"}
         values: 0+10x9 90x60
       - series: fastlog_commit_seconds_bucket{job="fastlog",instance="a",directory="/data",le="1"}
@@ -342,6 +481,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_request_seconds_bucket{job="fastlog",instance="a",api="Produce",phase="total",le="0.1"}
         values: 0+10x9 90x60
       - series: fastlog_request_seconds_bucket{job="fastlog",instance="a",api="Produce",phase="total",le="5"}
@@ -362,6 +502,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_group_committed_offset{job="fastlog",instance="a",group="billing",topic="orders",partition="0"}
         values: 0+5000x9 45000x60
       - series: fastlog_partition_high_watermark{job="fastlog",instance="b",topic="orders",partition="0"}
@@ -380,8 +521,9 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_transaction_age_max_seconds{job="fastlog",instance="a"}
-        values: 0+60x70
+        values: 0x9 600+60x60
     promql_expr_test:
       - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
     alert_rule_test:
@@ -396,6 +538,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_damage_found_total{job="fastlog",instance="a"}
         values: 0x9 1x60
     promql_expr_test:
@@ -410,8 +553,28 @@ tests:
               action: "Check the disk. 'fastlog cluster events' names the offsets, and says whether they were repaired."
               runbook: repair.md#repair
 
+  # The series begins above 0. An hour after a gap in its scrapes, the damage does not count as new again.
   - interval: 1m
     input_series:
+      - *running
+      - series: fastlog_damage_found_total{job="fastlog",instance="a"}
+        values: _x10 1x4 stale _x9 1x65
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+      - { expr: ALERTS, eval_time: 80m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogRecordsDamaged
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, instance: a }
+            exp_annotations:
+              summary: "Records on a were found damaged."
+              action: "Check the disk. 'fastlog cluster events' names the offsets, and says whether they were repaired."
+              runbook: repair.md#repair
+
+  - interval: 1m
+    input_series:
+      - *running
       - series: fastlog_damage_unrepaired{job="fastlog",instance="a"}
         values: 0x9 1x60
     promql_expr_test:
@@ -428,6 +591,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_damage_lost{job="fastlog",instance="a"}
         values: 0x9 1x60
     promql_expr_test:
@@ -444,6 +608,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_scrub_overdue_seconds{job="fastlog",instance="a"}
         values: 0x9 1x60
     promql_expr_test:
@@ -460,6 +625,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: process_open_fds{job="fastlog",instance="a"}
         values: 10x9 95x60
       - series: process_max_fds{job="fastlog",instance="a"}
@@ -480,6 +646,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_client_state_used_ratio{job="fastlog",instance="a"}
         values: 0.1x9 0.6x60
     promql_expr_test:
@@ -496,8 +663,9 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_certificate_remaining_seconds{job="fastlog",instance="a",listener="SSL"}
-        values: 1210200-60x70
+        values: 1300000x9 1209000-60x60
     promql_expr_test:
       - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
     alert_rule_test:
@@ -512,6 +680,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_balance_stuck{job="fastlog",instance="a"}
         values: 0x9 1x60
     promql_expr_test:
@@ -528,6 +697,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_remote_failing{job="fastlog",instance="a"}
         values: 0x9 1x60
     promql_expr_test:
@@ -544,6 +714,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_remote_pending_overdue_seconds{job="fastlog",instance="a"}
         values: 0x9 60+60x60
     promql_expr_test:
@@ -560,6 +731,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_remote_upload_lag_seconds{job="fastlog",instance="a"}
         values: 0x9 60+60x60
     promql_expr_test:
@@ -576,6 +748,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_mirror_lag_seconds{job="fastlog",instance="a",mirror="old"}
         values: 0x9 60+60x60
     promql_expr_test:
@@ -592,6 +765,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_mirror_differences{job="fastlog",instance="a",mirror="old"}
         values: 0x9 1x60
     promql_expr_test:
@@ -608,6 +782,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_mirror_partitions{job="fastlog",instance="a",mirror="old",state="failed"}
         values: 0x9 1x60
     promql_expr_test:
@@ -624,6 +799,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_table_failing{job="fastlog",instance="a",table="orders"}
         values: 0x9 1x60
     promql_expr_test:
@@ -640,6 +816,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_table_retention_warning{job="fastlog",instance="a",table="orders"}
         values: 0x9 1x60
     promql_expr_test:
@@ -656,6 +833,7 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_table_gaps{job="fastlog",instance="a",table="orders"}
         values: 0x9 1x60
     promql_expr_test:
@@ -672,10 +850,30 @@ tests:
 
   - interval: 1m
     input_series:
+      - *running
       - series: fastlog_table_rejected_total{job="fastlog",instance="a",table="orders"}
         values: 0x9 1x60
     promql_expr_test:
       - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogTableRejecting
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, table: orders }
+            exp_annotations:
+              summary: "Records do not fit table orders."
+              action: "Query the column 'reason' of its table of rejected records."
+              runbook: iceberg.md#when-a-table-stops
+
+  # The table's first commit rejected records before the first scrape.
+  - interval: 1m
+    input_series:
+      - *running
+      - series: fastlog_table_rejected_total{job="fastlog",instance="a",table="orders"}
+        values: _x10 3x80
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+      - { expr: ALERTS, eval_time: 80m, exp_samples: [] }
     alert_rule_test:
       - alertname: FastLogTableRejecting
         eval_time: 60m

@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. They expect one scrape job for each cluster, and FastLogDown that it is named "fastlog".
+# Alert rules for Prometheus. They expect one scrape job for each cluster, under any name.
 # Each "runbook" is a section of the manual: in /usr/share/doc/fastlog, or in docs/ of the source.
 groups:
   - name: fastlog
@@ -13,14 +13,61 @@ groups:
             - on (job, topic, partition) group_right ()
             max by (job, group, topic, partition) (fastlog_group_committed_offset), 0))
 
+      # The targets that are FastLog's. Under the manual's and the Helm chart's job names they count at once. In another
+      # job a target counts from its first answer on, and the rule then remembers it through its own result.
+      - record: node:fastlog_up
+        expr: |
+          up{job=~"fastlog(/.+)?"}
+          or up and on (job, instance) (fastlog_ready or last_over_time(node:fastlog_up[1h]))
+
       - alert: FastLogDown
-        expr: up{job="fastlog"} == 0
+        expr: node:fastlog_up == 0
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} does not respond."
           action: "Read 'journalctl -u fastlog' there, and start the node."
+          runbook: faults.md#a-node-is-down
+
+      # A node that service discovery does not list, such as a pending pod, has no "up" at all. The next three rules
+      # notice that. This one remembers a cluster for a day, and also fires while it knows of none.
+      - alert: FastLogClusterMissing
+        expr: |
+          group by (job) (last_over_time(node:fastlog_up[1d])) unless on (job) node:fastlog_up
+          or absent_over_time(node:fastlog_up[1d])
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Prometheus finds no node of the cluster, so all other alerts stay silent."
+          action: "Look for pending pods with 'kubectl get pods', and check Prometheus' service discovery."
+          runbook: faults.md#a-node-is-down
+
+      # While FastLogDown names a node, this rule and the next would only repeat it.
+      - alert: FastLogBrokerMissing
+        expr: max by (job) (fastlog_cluster_brokers_fenced) > 0 unless on (job) node:fastlog_up == 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The cluster counts a broker as down."
+          action: "Start the broker that 'fastlog cluster health' names, or unregister it if it was removed."
+          runbook: faults.md#a-node-is-down
+
+      # Prometheus renames the label "node" to "exported_node" if the target has such a label too.
+      - alert: FastLogControllerMissing
+        expr: |
+          group by (job, voter) (fastlog_raft_voter)
+          unless on (job, voter) label_replace(fastlog_build_info, "voter", "$1", "node", "(.+)")
+          unless on (job, voter) label_replace(fastlog_build_info, "voter", "$1", "exported_node", "(.+)")
+          unless on (job) node:fastlog_up == 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Prometheus does not find controller {{ $labels.voter }}."
+          action: "Start it if 'fastlog cluster health' names it. Otherwise add it to the cluster's scrape job."
           runbook: faults.md#a-node-is-down
 
       - alert: FastLogNotReady
@@ -116,8 +163,13 @@ groups:
           action: "Find the missing or slow broker with 'fastlog cluster health', and stop no other."
           runbook: faults.md#a-node-is-down
 
+      # A counter may be above 0 at its first scrape, which increase() misses. So each rule on a counter also looks for
+      # a new series. It looks back a day, so that a gap in the scrapes does not make an old series new.
       - alert: FastLogUncleanElection
-        expr: max by (job) (increase(fastlog_leader_elections_unclean_total[1h])) > 0
+        expr: |
+          max by (job) (increase(fastlog_leader_elections_unclean_total[1h]) > 0
+            or (fastlog_leader_elections_unclean_total > 0
+              unless last_over_time(fastlog_leader_elections_unclean_total[1d] offset 1h)))
         labels:
           severity: critical
         annotations:
@@ -135,11 +187,11 @@ groups:
           action: "Keep its files: 'fastlog cluster health' names the partition, and the node's log the offsets."
           runbook: faults.md#a-replica-refuses-its-leader
 
-      # These two count mostly at a start, so their series may begin above 0.
       - alert: FastLogReplicaDamaged
         expr: |
           increase(fastlog_replicas_damaged_total[1h]) > 0
-          or (fastlog_replicas_damaged_total > 0 unless fastlog_replicas_damaged_total offset 1h)
+          or (fastlog_replicas_damaged_total > 0
+            unless last_over_time(fastlog_replicas_damaged_total[1d] offset 1h))
         labels:
           severity: warning
         annotations:
@@ -150,7 +202,8 @@ groups:
       - alert: FastLogCommittedRecordsCut
         expr: |
           increase(fastlog_truncations_unclean_total[1h]) > 0
-          or (fastlog_truncations_unclean_total > 0 unless fastlog_truncations_unclean_total offset 1h)
+          or (fastlog_truncations_unclean_total > 0
+            unless last_over_time(fastlog_truncations_unclean_total[1d] offset 1h))
         labels:
           severity: critical
         annotations:
@@ -239,7 +292,10 @@ groups:
           runbook: faults.md#a-transaction-stays-open
 
       - alert: FastLogRecordsDamaged
-        expr: increase(fastlog_damage_found_total[1h]) > 0
+        expr: |
+          increase(fastlog_damage_found_total[1h]) > 0
+          or (fastlog_damage_found_total > 0
+            unless last_over_time(fastlog_damage_found_total[1d] offset 1h))
         labels:
           severity: warning
         annotations:
@@ -409,7 +465,10 @@ groups:
           runbook: iceberg.md#when-a-table-stops
 
       - alert: FastLogTableRejecting
-        expr: sum by (job, table) (increase(fastlog_table_rejected_total[1h])) > 0
+        expr: |
+          sum by (job, table) (increase(fastlog_table_rejected_total[1h]) > 0
+            or (fastlog_table_rejected_total > 0
+              unless last_over_time(fastlog_table_rejected_total[1d] offset 1h)))
         labels:
           severity: warning
         annotations:
