@@ -177,6 +177,8 @@ install_programs() {
   [ -n "${FASTLOG_TEST_MINIO:-}" ] || from_conda minio minio-server ||
     echo "Tiered storage is not tested against S3: it needs micromamba, or the path of minio in FASTLOG_TEST_MINIO."
   install_table_readers
+  has helm || { from_conda helm kubernetes-helm && export PATH="$PWD/artifacts/helm/bin:$PATH"; } ||
+    echo "The Helm chart is not rendered: that needs helm, or micromamba."
   unpack prometheus prometheus promtool
   unpack krb5-kdc krb5kdc kdb5_util
   unpack krb5-admin-server kadmin.local

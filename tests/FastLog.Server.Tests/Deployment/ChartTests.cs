@@ -12,7 +12,7 @@ namespace FastLog.Server.Tests.Deployment;
 
 /// <summary>
 /// Holds the chart against the broker's keys and flags, without Helm: its scripts run with a <c>fastlog</c> that only
-/// prints its arguments. tools/release/deploy-check.sh installs the chart.
+/// prints its arguments. FastLog.Interop renders the chart with Helm, and tools/release/deploy-check.sh installs it.
 /// </summary>
 public sealed class ChartTests : IDisposable
 {
@@ -209,7 +209,7 @@ public sealed class ChartTests : IDisposable
 
         Assert.Equal(
             Regex.Matches(Read("values.yaml"), @"^\w+(?=:)", RegexOptions.Multiline)
-                .Select(match => match.Value).Append("global").Order(),
+                .Select(match => match.Value).Append("global").Append("enabled").Order(),
             schema.RootElement.GetProperty("properties").EnumerateObject().Select(value => value.Name).Order());
     }
 

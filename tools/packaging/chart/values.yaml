@@ -56,6 +56,7 @@ clusterDomain: cluster.local
 fullnameOverride: ""
 
 # Keys of server.properties, for all nodes. The chart itself sets ids, roles, listeners and the log directory.
+# Quote texts that YAML would read as a boolean or a number, such as "off", and numbers of 16 digits or more.
 config: {}
 # More variables, volumes and mounts, as in a pod. Secrets belong here and not in `config`.
 env: []
@@ -147,7 +148,7 @@ serviceAccount:
   annotations: {}
 
 serviceMonitor:
-  # Needs the Prometheus Operator.
+  # Needs the Prometheus Operator. The job is named fastlog/NAMESPACE/NAME.
   enabled: false
   labels: {}
   # More fields of the endpoint, such as basicAuth, or a tlsConfig with Prometheus's own certificate.

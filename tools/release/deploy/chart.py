@@ -185,7 +185,7 @@ def check_monitor(api, pod):
     [port] = [port["targetPort"] for port in service["spec"]["ports"] if port["name"] == endpoint["port"]]
     expect("the ServiceMonitor leads to the metrics",
            "fastlog_ready 1" in run("curl", "-fsS", f"http://{pod.host.address}:{port}{endpoint['path']}"))
-    expect("under the job that the alerts expect", service["metadata"]["labels"][monitor["jobLabel"]], "fastlog")
+    expect("under a job of its own", endpoint["relabelings"][0]["replacement"], "fastlog/logs/fastlog")
 
 
 def issue_certificate(serial):

@@ -50,18 +50,29 @@ http.listeners=https://0.0.0.0:{{ . }}
 {{- end }}
 {{- end }}
 {{- with ($values.azure).url }}
-fastlog.remote.storage.url={{ . }}
+fastlog.remote.storage.url={{ include "fastlog.propertyValue" . }}
 {{- end }}
 {{- with ($values.azure).identity }}
 fastlog.remote.storage.azure.identity={{ . }}
 {{- end }}
 {{- with ($values.azure).clientId }}
-fastlog.remote.storage.azure.client.id={{ . }}
+fastlog.remote.storage.azure.client.id={{ include "fastlog.propertyValue" . }}
 {{- end }}
 {{- range $key, $value := $values.config }}
-{{- /* Through JSON, because Helm would print 1000000 as 1e+06. */}}
-{{ $key }}={{ kindIs "string" $value | ternary (toString $value) (toJson $value) | trim | replace "\\" "\\\\" | replace "\n" "\\n" }}
+{{ $key }}={{ include "fastlog.propertyValue" $value }}
 {{- end }}
+{{- end -}}
+
+{{/* A value in the syntax of a properties file, from which the node reads it back unchanged. */}}
+{{- define "fastlog.propertyValue" -}}
+{{- /* Through JSON, because Helm would print 1000000 as 1e+06. */ -}}
+{{- $text := kindIs "string" . | ternary (toString .) (toJson .) | trim | replace "\\" "\\\\" | replace "\n" "\\n" -}}
+{{- /* YAML or the node would refuse these characters, or take them for the end of a line. */ -}}
+{{- range regexFindAll `[\p{Cc}\p{Zl}\p{Zp}\x{feff}\x{fffd}-\x{ffff}]` $text -1 | uniq -}}
+{{- $text = replace . (eq (len .) 1 | ternary (printf "\\u00%x" .) (printf "%+q" . | trimAll "\"")) $text -}}
+{{- end -}}
+{{- /* Helm deletes this phrase from all that it renders. */ -}}
+{{- replace "<no value>" "<no\\ value>" $text -}}
 {{- end -}}
 
 {{- define "fastlog.clientProperties" -}}

@@ -67,7 +67,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 
 {{/* Where metrics are read with a client certificate; empty if they are open, or clients have passwords. */}}
 {{- define "fastlog.certificatePort" -}}
-{{- $isOpen := eq (get .Values.config "http.metrics.anonymous" | toString) "true" -}}
+{{- $isOpen := eq (get .Values.config "http.metrics.anonymous" | toString | trim | lower) "true" -}}
 {{- if not (or (eq .Values.tls.clientAuth "none") .Values.sasl.mechanisms $isOpen) -}}
 {{ if .Values.tls.http }}9644{{ else }}9645{{ end }}
 {{- end -}}

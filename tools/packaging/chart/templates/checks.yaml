@@ -33,8 +33,3 @@
 {{- fail "azure.identity=workload needs azure.clientId" -}}
 {{- end -}}
 {{- end -}}
-{{- range $key, $_ := $values.config -}}
-{{- if contains (print "\n  \"" $key "=") ($.Files.Get "files/start.sh") -}}
-{{- fail (print "config: the chart sets " $key " itself") -}}
-{{- end -}}
-{{- end -}}

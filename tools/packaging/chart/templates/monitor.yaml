@@ -12,17 +12,20 @@
 {{- $_ = set $tls.tlsConfig "keySecret" (dict "name" .Values.tls.secretName "key" "tls.key") -}}
 {{- end -}}
 {{- end -}}
+{{- /* The alert rules and the dashboard tell clusters apart by their job. The user's rules come later, and win. */ -}}
+{{- $job := printf "fastlog/%s/%s" .Release.Namespace (include "fastlog.name" .) -}}
+{{- $naming := dict "action" "replace" "targetLabel" "job" "replacement" $job -}}
+{{- $own := dict "port" (eq $certificatePort "9645" | ternary "https" "http") "path" "/metrics" -}}
+{{- $_ := set $own "relabelings" (prepend ($given.relabelings | default list) $naming) -}}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
   name: {{ include "fastlog.name" . }}
   labels: {{- merge (include "fastlog.labels" . | fromYaml) .Values.serviceMonitor.labels | toYaml | nindent 4 }}
 spec:
-  # The alert rules and the dashboard expect job="fastlog".
-  jobLabel: app.kubernetes.io/name
   selector:
     matchLabels: {{- include "fastlog.selector" . | nindent 6 }}
       app.kubernetes.io/component: nodes
   endpoints:
-    - {{ merge (dict "port" (eq $certificatePort "9645" | ternary "https" "http") "path" "/metrics") $given $tls | toJson }}
+    - {{ merge $own $given $tls | toJson }}
 {{- end }}
