@@ -16,7 +16,7 @@ internal static class Confirmation
         IEnumerable<string> lines, string question, CancellationToken cancellationToken)
     {
         var text = string.Join(Environment.NewLine, lines.Append($"{question} [y/N] ").Select(ShownText.Of));
-        await Console.Error.WriteAsync(text).ConfigureAwait(false);
+        await Console.Error.WriteAsync(text.AsMemory(), cancellationToken).ConfigureAwait(false);
 
         // Reading the terminal cannot be cancelled, and Ctrl-C must end the command.
         var answer = await Task.Run(Console.ReadLine, cancellationToken).WaitAsync(cancellationToken)
