@@ -30,6 +30,11 @@ public interface IGroupTopics
     /// <param name="id">The id that it had.</param>
     GroupTopic? FindHeir(Guid id) => null;
 
+    /// <summary>Whether other brokers may have restored a deleted topic, although these topics lack it. Unlike all
+    /// else here, the answer can change.</summary>
+    /// <param name="id">The id that it had.</param>
+    bool MayBeRestored(Guid id) => false;
+
     /// <summary>Kafka's hash of one of these topics. By default its replicas have no racks.</summary>
     /// <param name="topic">The topic.</param>
     long HashOf(GroupTopic topic) => MetadataHash.OfTopic(topic, _ => []);

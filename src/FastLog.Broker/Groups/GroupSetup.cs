@@ -13,7 +13,7 @@ internal static class GroupSetup
     public static GroupCoordinator Create(CoordinatorContext context, BrokerConfig config)
     {
         var node = context.Node;
-        var latest = new ImageTopics(node.Image, config.Replication.SelectsByRack);
+        var latest = TopicsOf(node.Image);
         var isConsumerNamed = config.GroupRebalanceProtocols.Contains("consumer");
         var options = OptionsFrom(config) with
         {
@@ -40,12 +40,15 @@ internal static class GroupSetup
         var runnerOptions = context.RunnerOptions("groups", (CompressionType)config.OffsetsTopicCompressionCodec);
         return new GroupCoordinator(options, CurrentTopics, NodeEnvironment.Current.NewId, runnerOptions);
 
+        ImageTopics TopicsOf(MetadataImage image) =>
+            new(image, config.Replication.SelectsByRack, id => node.Replicas.IsBeingRestored(id));
+
         ImageTopics CurrentTopics()
         {
             var (image, topics) = (node.Image, Volatile.Read(ref latest));
             if (!ReferenceEquals(topics.Image, image))
             {
-                Volatile.Write(ref latest, topics = new ImageTopics(image, config.Replication.SelectsByRack));
+                Volatile.Write(ref latest, topics = TopicsOf(image));
             }
 
             return topics;

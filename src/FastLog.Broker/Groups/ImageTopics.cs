@@ -8,7 +8,9 @@ namespace FastLog.Broker.Groups;
 /// <summary>The topics of a metadata image, as groups see them.</summary>
 /// <param name="image">The image.</param>
 /// <param name="followersServe">Whether consumers are sent to a follower in their rack.</param>
-internal sealed class ImageTopics(MetadataImage image, bool followersServe = false) : IGroupTopics
+/// <param name="isBeingRestored">Whether a restore of the deleted topic with this id has lately begun.</param>
+internal sealed class ImageTopics(
+    MetadataImage image, bool followersServe = false, Func<Guid, bool>? isBeingRestored = null) : IGroupTopics
 {
     // Many groups read the same topics, and a hash walks all partitions.
     private readonly ConcurrentDictionary<string, long> _hashes = [];
@@ -39,6 +41,9 @@ internal sealed class ImageTopics(MetadataImage image, bool followersServe = fal
 
     GroupTopic? IGroupTopics.FindHeir(Guid id) =>
         Image.Deletions.LatestIdOf(id) is var latestId && latestId != id ? Find(latestId) : null;
+
+    bool IGroupTopics.MayBeRestored(Guid id) => Image.Deletions.LatestIdOf(id) is var latestId
+        && isBeingRestored?.Invoke(latestId) == true && Image.Deletions.Find(latestId) is not null;
 
     long IGroupTopics.HashOf(GroupTopic topic) =>
         _hashes.GetOrAdd(topic.Name, _ => MetadataHash.OfTopic(topic, index => RacksOf(topic.Name, index)));

@@ -1,4 +1,5 @@
 using FastLog.Coordination.Runtime;
+using FastLog.Protocol.Messages;
 using FastLog.Records;
 
 namespace FastLog.Coordination;
@@ -18,6 +19,13 @@ public sealed partial class OffsetProtocol
     public static bool IsKeptName(string topic) => topic.StartsWith(KeptPrefix, StringComparison.Ordinal);
 
     private static string KeptNameOf(Guid topicId) => KeptPrefix + UuidText.Format(topicId);
+
+    // A consumer can hear of a restored topic before its coordinator does. "No offset" would have it start over.
+    private static bool MustWaitForRestore(
+        Turn turn, GroupOffsets found, OffsetFetchRequest.OffsetFetchRequestGroup request) =>
+        turn.Topics.HasDeleted
+        && request.Topics?.Any(topic => turn.Topics.Find(topic.Name) is null) == true
+        && found.Topics.Any(topic => topic.Value.Values.Any(offset => turn.Topics.MayBeRestored(offset.TopicId)));
 
     /// <summary>Writes the next moves that are due. To be repeated until it writes nothing more.</summary>
     /// <param name="turn">The turn, which has written nothing yet.</param>

@@ -93,7 +93,8 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
         var found = error == ErrorCode.None ? offsets.Find(request.GroupId) : null;
         response.ErrorCode = error == ErrorCode.GroupIdNotFound ? ErrorCode.None : error;
         if (found is not null
-            && (MustWaitForTopics(turn, found) || MoveKept(turn, request.GroupId) || turn.Records.Count > 0))
+            && (MustWaitForTopics(turn, found) || MustWaitForRestore(turn, found, request)
+                || MoveKept(turn, request.GroupId) || turn.Records.Count > 0))
         {
             response.ErrorCode = ErrorCode.CoordinatorLoadInProgress;
         }

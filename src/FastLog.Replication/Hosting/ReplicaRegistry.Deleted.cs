@@ -1,8 +1,10 @@
+using System.Collections.Concurrent;
 using FastLog.Metadata.Images;
 using FastLog.Platform;
 using FastLog.Protocol.Messages;
 using FastLog.Replication.Hosting;
 using FastLog.Storage;
+using FastLog.Storage.Directories;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Replication.Partitions;
@@ -10,6 +12,11 @@ namespace FastLog.Replication.Partitions;
 /// <content>The replicas of deleted topics that can be restored: see UNDELETE.md in FastLog.Metadata.</content>
 public sealed partial class ReplicaRegistry
 {
+    private readonly ConcurrentDictionary<Guid, long> _restoringUntilMs = new();
+
+    /// <summary>Whether a restore of this deleted topic has lately begun. Other brokers may already serve it.</summary>
+    public bool IsBeingRestored(Guid topicId) => _restoringUntilMs.TryGetValue(topicId, out var ms) && NowMs < ms;
+
     /// <summary>Erases the kept logs that the metadata has no use for, and the oldest while the disk needs their room.
     /// To be called every second, on a thread of that disk.</summary>
     public void SweepKept(LogDirectory directory)
@@ -52,11 +59,24 @@ public sealed partial class ReplicaRegistry
     /// <summary>What each directory keeps of the deleted topics. A task ends when its disk has answered.</summary>
     /// <param name="heldId">The one topic to report, whose logs are checked and held for a restore; zero for all.
     /// </param>
-    public List<Task<List<DescribeDeletedTopicsResponse.CopyData>>> ReportKept(Guid heldId) =>
-    [
-        .. _store.Directories.Where(directory => !directory.IsOffline)
-            .Select(directory => directory.Disk.RunAsync(DiskClass.Replica, () => ReportKept(directory, heldId))),
-    ];
+    public List<Task<List<DescribeDeletedTopicsResponse.CopyData>>> ReportKept(Guid heldId)
+    {
+        if (heldId != Guid.Empty)
+        {
+            foreach (var over in _restoringUntilMs.Where(restore => restore.Value <= NowMs))
+            {
+                _restoringUntilMs.TryRemove(over);
+            }
+
+            _restoringUntilMs[heldId] = NowMs + KeptLogs.HoldMs;
+        }
+
+        return
+        [
+            .. _store.Directories.Where(directory => !directory.IsOffline)
+                .Select(directory => directory.Disk.RunAsync(DiskClass.Replica, () => ReportKept(directory, heldId))),
+        ];
+    }
 
     private List<DescribeDeletedTopicsResponse.CopyData> ReportKept(LogDirectory directory, Guid heldId)
     {

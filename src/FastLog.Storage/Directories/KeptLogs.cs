@@ -14,8 +14,8 @@ public sealed class KeptLogs
     // So little makes no difference to a disk that is short of space for other reasons.
     private const int HarmlessPercentOfFree = 1;
 
-    // Long enough for the controller to decide on a restore, and for this broker to hear of it.
-    private const long HoldMs = 60_000;
+    /// <summary>Long enough for the controller to decide on a restore, and for this broker to hear of it.</summary>
+    public const long HoldMs = 60_000;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<Guid, KeptTopic> _topics = [];

@@ -39,6 +39,26 @@ public sealed class UndeleteTests
         });
 
     [Fact]
+    public void A_coordinator_that_has_not_heard_of_the_restore_lets_its_consumers_wait() =>
+        Scenario.Run(Plans.Brokers(3) with { HasGroup = true }, s =>
+        {
+            s.StartCluster();
+            s.Write(5);
+            s.CommitOffset(3);
+            var id = s.Delete();
+            var (coordinator, _) = s.Cluster.LeaderOf(InternalTopics.ConsumerOffsets, 0)!.Value;
+            s.Await(() => s.AskGroupOffset(coordinator) == (ErrorCode.None, -1));
+
+            s.Separate(coordinator, from: [101]);
+            s.Expect(s.TryUndelete(id, brokerId: (coordinator % 3) + 1).ErrorCode == ErrorCode.None);
+
+            s.Expect(s.AskGroupOffset(coordinator).Error == ErrorCode.CoordinatorLoadInProgress);
+            s.Heal();
+            s.Await(() => s.Cluster.LeaderOf(InternalTopics.ConsumerOffsets, 0) is var (leader, _)
+                && s.AskGroupOffset(leader) == (ErrorCode.None, 3));
+        });
+
+    [Fact]
     public void A_replica_that_had_fallen_behind_never_brings_the_topic_back() => Scenario.Run(Plans.Brokers(2), s =>
     {
         s.StartCluster();
