@@ -11,6 +11,20 @@ internal static class Confirmation
     public static bool IsNeeded(ParseResult parsed, Option<bool> yes) =>
         !parsed.GetValue(yes) && !Console.IsInputRedirected && !Console.IsErrorRedirected;
 
+    /// <summary>Makes Ctrl-C a failure, like a no. A script must not go on as if the topic were gone.</summary>
+    public static Func<ParseResult, CancellationToken, Task<int>> FailIfInterrupted(
+        Func<ParseResult, CancellationToken, Task<int>> run) => async (parsed, cancellationToken) =>
+        {
+            try
+            {
+                return await run(parsed, cancellationToken).ConfigureAwait(false);
+            }
+            catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+            {
+                return CommandLine.Fail("interrupted", CommandLine.FailedExitCode);
+            }
+        };
+
     /// <summary>Shows some lines, and asks. Anything but a yes is a no.</summary>
     public static async Task<bool> AskAsync(
         IEnumerable<string> lines, string question, CancellationToken cancellationToken)

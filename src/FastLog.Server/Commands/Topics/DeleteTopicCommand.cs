@@ -17,7 +17,7 @@ internal static class DeleteTopicCommand
         {
             names, purge, yes, ForceOption.Create(), ClientCommand.BootstrapServer(),
         };
-        command.SetRun(async (parsed, cancellationToken) =>
+        command.SetRun(Confirmation.FailIfInterrupted(async (parsed, cancellationToken) =>
         {
             await using var admin = ClientCommand.Connect(parsed);
             var mirrors = await TopicMirrors.ReadNamesAsync(admin, cancellationToken).ConfigureAwait(false);
@@ -59,7 +59,7 @@ internal static class DeleteTopicCommand
                         + "unless you exclude the topic from the mirror"]);
                 }
             }
-        });
+        }));
         return command;
     }
 

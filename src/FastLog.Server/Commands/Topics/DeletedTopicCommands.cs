@@ -58,7 +58,7 @@ internal static class DeletedTopicCommands
         {
             name, id, yes, ClientCommand.BootstrapServer(),
         };
-        command.SetRun(async (parsed, cancellationToken) =>
+        command.SetRun(Confirmation.FailIfInterrupted(async (parsed, cancellationToken) =>
         {
             await using var admin = ClientCommand.Connect(parsed);
             var topic = Choose(
@@ -75,7 +75,7 @@ internal static class DeletedTopicCommands
             await admin.PurgeDeletedTopicAsync(topic, cancellationToken).ConfigureAwait(false);
             Console.WriteLine($"purged deleted topic {topic.Name}");
             return 0;
-        });
+        }));
         return command;
     }
 
@@ -98,7 +98,8 @@ internal static class DeletedTopicCommands
 
         return meant is [var only] ? only : throw new InvalidDataException(
             $"no deleted topic {name}{(id is null ? "" : $" with the id {id}")} is kept: "
-            + "'fastlog topic list --deleted' shows those that are");
+            + "'fastlog topic list --deleted' shows those that are. Nothing is kept while a node of Kafka or 0.8.0 is "
+            + "in the cluster, or with delete.topic.retention.ms=0");
     }
 
     private static Argument<string> Name() =>

@@ -11,6 +11,14 @@ namespace FastLog.Server.Tests.Commands.Topics;
 public sealed class UndeleteTests
 {
     [Fact]
+    public async Task An_interrupted_question_is_a_failure()
+    {
+        var run = Confirmation.FailIfInterrupted((_, token) => Task.FromCanceled<int>(token));
+
+        Assert.Equal(1, await run(new System.CommandLine.Command("delete").Parse(""), new(canceled: true)));
+    }
+
+    [Fact]
     public async Task Records_configs_groups_and_queues_come_back_under_another_name()
     {
         await using var cluster = new BrokerCluster(
