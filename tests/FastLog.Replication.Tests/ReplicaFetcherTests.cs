@@ -191,7 +191,7 @@ public sealed partial class ReplicaFetcherTests : IAsyncLifetime
         looksCount = tail.LooksCount;
         _clock.Advance(100);
         await GoOnAsync();
-        Assert.Equal(64, tail.LooksCount - looksCount);
+        Assert.Equal(16, tail.LooksCount - looksCount);
 
         async Task GoOnAsync()
         {

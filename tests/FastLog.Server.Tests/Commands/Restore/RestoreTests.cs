@@ -129,7 +129,7 @@ public sealed class RestoreTests : LostClusterTests
         await WriteAsync("t", 0, 6);
 
         var clash = Assert.Single((await RestoreAsync(Executing, old)).Topics);
-        await Admin.DeleteTopicAsync("t");
+        await Admin.PurgeTopicAsync("t");
         await Wait.UntilAsync(() => Objects("t", ".log").Length == before.Length);
         await RestoreAsync(Executing, old);
 
