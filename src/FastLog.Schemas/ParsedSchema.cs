@@ -145,6 +145,18 @@ public abstract class ParsedSchema
         return Guarded(() => Rewrite(writer, body, message));
     }
 
+    /// <summary>The body of a record after an edit of its JSON. All that was not edited stays as it is stored: the
+    /// branches of Avro's unions, and the Protobuf fields that this schema does not know.</summary>
+    /// <param name="body">The record, as <see cref="ToJson"/> takes it.</param>
+    /// <param name="json">What <see cref="ToJson"/> gave, with changes.</param>
+    /// <exception cref="SchemaException">The record does not fit, or <see cref="CheckWriting"/> fails.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public byte[] FromEditedJson(ReadOnlyMemory<byte> body, string json)
+    {
+        CheckWriting();
+        return Guarded(() => Edit(body, json));
+    }
+
     /// <summary>Checks the body of a record.</summary>
     /// <exception cref="SchemaException">The record does not fit.</exception>
     public void Validate(ReadOnlyMemory<byte> body) => Guarded(() => Check(body));
@@ -162,6 +174,8 @@ public abstract class ParsedSchema
     private protected abstract string Decode(ReadOnlyMemory<byte> body);
 
     private protected abstract byte[] Encode(string json, string? message);
+
+    private protected abstract byte[] Edit(ReadOnlyMemory<byte> body, string json);
 
     private protected virtual byte[] Rewrite(ParsedSchema writer, ReadOnlyMemory<byte> body, string? message) =>
         Encode(writer.Decode(body), message);

@@ -81,6 +81,10 @@ public sealed class AvroSchema : ParsedSchema
     private protected override byte[] Encode(string json, string? message) =>
         BodyOf(new AvroEncoder(json.Length, isInput: true).Encode(_type, JsonText.ParseRecord(json)));
 
+    private protected override byte[] Edit(ReadOnlyMemory<byte> body, string json) => BodyOf(
+        new AvroEditor(json.Length)
+            .Edit(_type, DatumOf(body), JsonText.ParseRecord(json), _type.ShortName ?? "the value"));
+
     /// <summary>Where the whole schema is "bytes", the wire format leaves their length out.</summary>
     private byte[] BodyOf(byte[] datum) => _type.Kind == "bytes" ? WireFormat.WithoutLength(datum).ToArray() : datum;
 

@@ -52,6 +52,9 @@ public sealed class JsonSchema : ParsedSchema
     private protected override byte[] Encode(string json, string? message) =>
         Encoding.UTF8.GetBytes(JsonText.Compact(Validated(json)));
 
+    private protected override byte[] Edit(ReadOnlyMemory<byte> body, string json) =>
+        JsonEditor.Edit(body.Span, Validated(json));
+
     private protected override object Check(ReadOnlyMemory<byte> body) => Validated(WireReader.Text(body.Span));
 
     private JsonElement Validated(string text)

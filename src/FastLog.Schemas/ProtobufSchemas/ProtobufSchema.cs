@@ -49,12 +49,27 @@ public sealed class ProtobufSchema : ParsedSchema
     private protected override byte[] Rewrite(ParsedSchema writer, ReadOnlyMemory<byte> body, string? message) =>
         Encode(((ProtobufSchema)writer).Decode(body, unpacked: null), message);
 
+    private protected override byte[] Edit(ReadOnlyMemory<byte> body, string json)
+    {
+        var (message, stored) = Open(body);
+        var (shown, edited) = (BytesOf(Decode(body)), BytesOf(json));
+        return [.. body.Span[..^stored.Length], .. new ProtobufEditor(_types).Merge(message, stored, shown, edited)];
+
+        byte[] BytesOf(string text) => [.. new ProtobufEncoder(_types).Encode(message, JsonText.ParseRecord(text))];
+    }
+
     private string Decode(ReadOnlyMemory<byte> body, ProtoTypes? unpacked)
+    {
+        var (message, bytes) = Open(body);
+        return new ProtobufDecoder(body.Length, types: unpacked).Decode(message, bytes);
+    }
+
+    private (ProtoMessage Message, ReadOnlyMemory<byte> Bytes) Open(ReadOnlyMemory<byte> body)
     {
         var (indexes, bytes) = WireFormat.SplitMessageIndexes(body);
         var message = FindMessage(indexes)
             ?? throw new SchemaException($"the schema has no message at the indexes {string.Join(", ", indexes)}");
-        return new ProtobufDecoder(body.Length, types: unpacked).Decode(message, bytes);
+        return (message, bytes);
     }
 
     private protected override byte[] Encode(string json, string? message)

@@ -5,6 +5,9 @@ namespace FastLog.Schemas.ProtobufSchemas;
 /// <summary>One value as it lies in a record: a number, or bytes.</summary>
 internal readonly record struct WireValue(WireType Wire, ulong Number, ReadOnlyMemory<byte> Bytes);
 
+/// <summary>One occurrence of a field: all its bytes with the tag, and those of its string or message.</summary>
+internal readonly record struct WireEntry(int Number, ReadOnlyMemory<byte> Whole, ReadOnlyMemory<byte> Content);
+
 /// <summary>Cuts the bytes of a message into the values of its fields.</summary>
 internal static class WireFields
 {
@@ -43,6 +46,21 @@ internal static class WireFields
         return !mayBePartial && message.Required.Find(field => !fields.ContainsKey(field.Number)) is { } missing
             ? throw new SchemaException($"{message.FullName}.{missing.Name} is required, but missing")
             : fields;
+    }
+
+    /// <summary>All fields in the order of their bytes, known or not.</summary>
+    public static List<WireEntry> Cut(ReadOnlyMemory<byte> bytes)
+    {
+        List<WireEntry> entries = [];
+        for (var reader = new WireReader(bytes.Span); !reader.IsAtEnd;)
+        {
+            var start = reader.Position;
+            var (number, wire) = ReadTag(ref reader);
+            var value = ReadValue(ref reader, bytes, wire);
+            entries.Add(new(number, bytes[start..reader.Position], value.Bytes));
+        }
+
+        return entries;
     }
 
     /// <summary>The items of a repeated field, packed or not.</summary>

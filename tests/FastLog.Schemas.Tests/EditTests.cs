@@ -1,0 +1,122 @@
+using System.Text;
+using System.Text.Json.Nodes;
+
+namespace FastLog.Schemas.Tests;
+
+/// <summary>An edit of a record's JSON changes the edited fields, and no byte of the others.</summary>
+public sealed class EditTests
+{
+    private const string Twins = "[{'type':'record','name':'A','fields':[{'name':'n','type':['int','long']},"
+        + "{'name':'t','type':'string'}]},{'type':'record','name':'B','fields':[{'name':'n','type':['int','long']},"
+        + "{'name':'t','type':'string'}]}]";
+
+    private static readonly ParsedSchema Avro = Sample.Avro(Sample.Record(
+        "{'name':'note','type':'string'},{'name':'n','type':['null','int','long']},"
+        + "{'name':'d','type':['null','float','double']},{'name':'s','type':['string','bytes']},"
+        + "{'name':'e','type':['string',{'type':'enum','name':'E','symbols':['RED']}]},"
+        + $"{{'name':'t','type':['long','double']}},{{'name':'twin','type':{Twins}}},"
+        + "{'name':'list','type':{'type':'array','items':['int','long']}},"
+        + "{'name':'map','type':{'type':'map','values':['int','long']}}"));
+
+    private static readonly ParsedSchema Proto = Sample.Proto3(
+        "message M { string a = 1; int32 b = 2; Part one = 4; repeated Part many = 5; repeated int32 numbers = 6; "
+        + "oneof choice { string x = 7; string y = 8; } } message Part { string t = 1; }");
+
+    // For each field, ways to store it that encoding its JSON would not give, with a hole for a digit to edit.
+    private static readonly Dictionary<string, Func<int, string>[][]> Spellings = new()
+    {
+        ["avro"] =
+        [
+            [digit => $"023{digit}"],
+            [digit => $"04{2 * digit:x2}", digit => $"02{2 * digit:x2}"],
+            [digit => $"02{Hex(BitConverter.GetBytes(digit + 0.5f))}", digit => $"04{DoubleOf(digit + 0.5)}"],
+            [digit => $"0204ff3{digit}", digit => $"00023{digit}"],
+            [_ => "0200", _ => "0006524544"],
+            [digit => $"02{DoubleOf(digit)}", digit => $"00{2 * digit:x2}"],
+            [digit => $"02020a023{digit}", digit => $"0002{2 * digit:x2}0261"],
+            [digit => $"06020a02{2 * digit:x2}000a00"],
+            [digit => $"040261020a026202{2 * digit:x2}00"],
+        ],
+        ["protobuf"] =
+        [
+            [_ => "00"],
+            [digit => $"100{digit}", _ => "1000"],
+            [_ => "1a03787878", _ => "f80105"],
+            [digit => $"0a013{digit}"],
+            [digit => $"220548070a013{digit}"],
+            [digit => $"2a050a016148012a050a013{digit}4802"],
+            [_ => "30013002", digit => $"3202010{digit}"],
+            [digit => $"42013{digit}"],
+        ],
+        ["json"] =
+        [
+            [_ => Utf8(" {\r\n"), _ => Utf8("{")],
+            [digit => Utf8($"'n' :\t{digit},"), digit => Utf8($"'n':{digit}.50e0 ,")],
+            [_ => Utf8("'city':'K\\u00f6ln',\r\n"), digit => Utf8($"'city': 'Köln {digit}',")],
+            [digit => Utf8($"'deep': [ 12345678901234567890.0, {{ 'a' : {digit}, 'b':'\\/' }} ]")],
+            [_ => Utf8("}\r\n"), _ => Utf8(" }")],
+        ],
+    };
+
+    [Theory]
+    [InlineData("avro")]
+    [InlineData("protobuf")]
+    [InlineData("json")]
+    public void Editing_one_field_leaves_all_others_as_they_are_stored(string format)
+    {
+        var schema = format switch { "avro" => Avro, "protobuf" => Proto, _ => Sample.JsonSchema("{}") };
+        for (var seed = 0; seed < 300; seed++)
+        {
+            var random = new Random(seed);
+            var fields = Array.ConvertAll(Spellings[format], ways => ways[random.Next(ways.Length)]);
+            var digits = Array.ConvertAll(fields, _ => random.Next(1, 10));
+            var before = Stored();
+            var edited = random.Next(fields.Length);
+            digits[edited] = (digits[edited] % 9) + 1;
+            var after = Stored();
+
+            Assert.Equal((seed, Hex(after)), (seed, Hex(schema.FromEditedJson(before, schema.ToJson(after)))));
+
+            byte[] Stored() => Convert.FromHexString(string.Concat(fields.Select((field, at) => field(digits[at]))));
+        }
+    }
+
+    [Theory]
+    [InlineData("['null','int','long']", "040a", "null", "00")]
+    [InlineData("['int','long']", "000a", "4294967296", "028080808020")]
+    [InlineData("['float','double']", "000000803f", "1234567.891", "02759318e487d63241")]
+    [InlineData(Twins, "02020a0261", "{'A':{'n':5,'t':'a'}}", "00000a0261")]
+    [InlineData(Twins, "02020a0261", "{'B':{'n':5,'t':'b'}}", "02020a0262")]
+    [InlineData("{'type':'array','items':['int','long']}", "060002000a020a00", "[5,5]", "04000a020a00")]
+    [InlineData("{'type':'array','items':['int','long']}", "0308020a000200", "[1,5,7]", "060002020a000e00")]
+    [InlineData("{'type':'array','items':'int'}", "020200", "[]", "00")]
+    public void An_Avro_value_leaves_its_branch_only_when_it_must(string type, string before, string json, string after)
+        => Assert.Equal(after, Hex(Sample.Avro(type).FromEditedJson(Convert.FromHexString(before), Sample.Json(json))));
+
+    [Theory]
+    [InlineData("000a016110051a03787878", "{'a':'b','b':5}", "000a016210051a03787878")]
+    [InlineData("000a01611a0178", "{'b':5}", "001a01781005")]
+    [InlineData("003a0161420162", "{}", "00")]
+    [InlineData("02020a01614807", "{'t':'b'}", "02020a01624807")]
+    [InlineData("002a060a02616148012a060a0262624802", "{'many':[{'t':'bc'}]}", "002a060a0262634802")]
+    public void Protobuf_keeps_the_fields_that_its_schema_lacks(string before, string json, string after) =>
+        Assert.Equal(after, Hex(Proto.FromEditedJson(Convert.FromHexString(before), Sample.Json(json))));
+
+    [Theory]
+    [InlineData("n", "five", "R.n: expected")]
+    [InlineData("nte", "a", "R.nte: record R has no such field")]
+    public void An_edit_that_does_not_fit_names_its_field(string field, string value, string reason)
+    {
+        var stored = Convert.FromHexString(string.Concat(Spellings["avro"].Select(ways => ways[0](1))));
+        var json = JsonNode.Parse(Avro.ToJson(stored))!;
+        json[field] = value;
+
+        Assert.Contains(reason, Sample.Refusal(() => Avro.FromEditedJson(stored, json.ToJsonString())));
+    }
+
+    private static string Hex(byte[] bytes) => Convert.ToHexStringLower(bytes);
+
+    private static string DoubleOf(double number) => Hex(BitConverter.GetBytes(number));
+
+    private static string Utf8(string json) => Hex(Encoding.UTF8.GetBytes(Sample.Json(json)));
+}
