@@ -41,7 +41,9 @@ public sealed record GroupStanding(long? BehindMs, long Expired, bool HasMembers
     {
         { BeyondEnd: { } partition } => $"{partition} ends before the committed offset",
         { LacksCommit: true } => Invariant($"{Uncommitted:N0} unread without a commit"),
-        { Outlook.WorstPartition: { } partition, Partitions.Count: > 1 } => $"worst in {partition}",
+        { Outlook.WorstPartition: { } partition, Partitions.Count: > 1 } => FurthestBehindBut(partition) is { } other
+            ? $"furthest behind in {other}, worst trend in {partition}"
+            : $"worst in {partition}",
         _ => null,
     };
 
@@ -103,6 +105,10 @@ public sealed record GroupStanding(long? BehindMs, long Expired, bool HasMembers
             null => Outlook,
             _ when (Outlook.Trend == LagTrend.CaughtUp && !KnowsMore(told)) || IsTooGood(told) =>
                 Outlook with { KeepsRebalancing = told.KeepsRebalancing },
+            // Only members can take records from a queue, however lately these came.
+            { Trend: LagTrend.CaughtUp or LagTrend.KeepingUp or LagTrend.CatchingUp }
+                when !HasMembers && Partitions.Any(one => one is { IsShared: true, Lag: > 0 }) =>
+                told with { Trend = LagTrend.Stalled, CaughtUpInMs = null },
             // What is unread has come since the broker looked.
             { Trend: LagTrend.CaughtUp } when IsWatchedAsOne || BehindMs is > 0 and <= OutlookAgeMsMax =>
                 told with { Trend = LagTrend.KeepingUp },
@@ -118,6 +124,13 @@ public sealed record GroupStanding(long? BehindMs, long Expired, bool HasMembers
         < 48 * 3600 and var seconds => Invariant($"{seconds / 3600:0} h"),
         var seconds => Invariant($"{seconds / 86400:0} d"),
     };
+
+    /// <summary>The partition that gives the group its time behind; null if this one does, or none is known to.
+    /// </summary>
+    private TopicAndPartition? FurthestBehindBut(TopicAndPartition partition) =>
+        BehindMs > 0 && !Partitions.Any(one => one.Partition == partition && one.BehindMs == BehindMs)
+            ? Partitions.FirstOrDefault(one => one.BehindMs == BehindMs)?.Partition
+            : null;
 
     private bool KnowsMore(GroupOutlook? told) => IsRebalancing && told is { UncommittedRecords: > 0 };
 

@@ -9,7 +9,7 @@ namespace FastLog.Operations.Mirrors;
 /// <param name="State">The state of its partitions that most needs attention.</param>
 /// <param name="Partitions">How many partitions it has.</param>
 /// <param name="LagRecords">By how many offsets it is behind; null while that is not known, and after a switch.</param>
-/// <param name="LagMs">For how long it has not been known to be complete.</param>
+/// <param name="LagMs">For how long it has not been known to be complete; null if a partition does not say.</param>
 /// <param name="Problems">What is wrong.</param>
 public record MirrorStatus(
     string Name, MirrorState State, int Partitions, long? LagRecords, long? LagMs, IReadOnlyList<string> Problems)
@@ -75,7 +75,7 @@ public record MirrorStatus(
             Array.Find(ByUrgency, state => partitions.Any(one => one.State == state)),
             partitions.Count,
             lags.Count == 0 || lags.Contains(null) ? null : lags.Sum(),
-            copying.Max(one => one.LagMs),
+            copying.Any(one => one.LagMs is null) ? null : copying.Max(one => one.LagMs),
             [.. problems.Take(ProblemsMax)]);
     }
 

@@ -1,0 +1,33 @@
+using FastLog.Client;
+using FastLog.Operations.Groups;
+
+namespace FastLog.WebConsole.Tests.Views;
+
+public sealed class GroupStandingTests
+{
+    [Theory]
+    [InlineData(0, "furthest behind in orders-1, worst trend in orders-0")]
+    [InlineData(1, "worst in orders-1")]
+    public void The_partition_that_gives_the_time_behind_is_named(int worst, string detail)
+    {
+        var told = new GroupOutlook(LagTrend.FallingBehind) { WorstPartition = new("orders", worst) };
+
+        var standing = GroupStanding.Of([Behind(0, 1_200_000), Behind(1, 3_240_000)], "Stable").With(told);
+
+        Assert.Equal((3_240_000, detail), (standing.BehindMs, standing.Detail));
+    }
+
+    [Theory]
+    [InlineData(LagTrend.CaughtUp, "Empty", "not reading")]
+    [InlineData(LagTrend.KeepingUp, "Empty", "not reading")]
+    [InlineData(LagTrend.KeepingUp, "Stable", "keeping up")]
+    public void A_queue_without_members_does_not_keep_up(LagTrend told, string state, string label)
+    {
+        var waiting = Behind(0, 1_000) with { IsShared = true, ShareLag = 70 };
+
+        Assert.Equal(label, GroupStanding.Of([waiting], state).With(new(told)).Label);
+    }
+
+    private static PartitionLag Behind(int partition, long ageMs) =>
+        new(new("orders", partition), 0, 70, null) { Unread = new(0, 0, ageMs, false) };
+}
