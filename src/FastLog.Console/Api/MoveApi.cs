@@ -37,8 +37,9 @@ internal sealed record MoveRequest(
     [property: Description("Whether the plan undoes the last one. A broker that it drained is uncordoned first.")]
     bool Undoes = false);
 
-/// <summary>The reassignment that this session began last, with the first reason why a part of it failed.</summary>
-internal sealed record LastMove(bool Running, int Partitions, int Failed, long CopyBytes, string? Error);
+/// <summary>The reassignment that this user began last, with the first reason why a part of it failed, and the broker
+/// that it cordoned.</summary>
+internal sealed record LastMove(bool Running, int Partitions, int Failed, long CopyBytes, string? Error, int? Cordoned);
 
 /// <summary>The partitions that are moving, whoever moves them, and what they still have to copy. The forecast comes
 /// from the requests of the last 30 seconds, and is null until they have seen progress.</summary>
@@ -73,11 +74,13 @@ internal static class MoveApi
             last.Moves.Partitions.Count,
             failed.Count,
             BytesOf(last.Moves),
-            last.Error ?? failed.Select(move => $"{move.Topic}-{move.Partition}: {move.Error}").FirstOrDefault());
+            last.Error ?? failed.Select(one => $"{one.Topic}-{one.Partition}: {last.ErrorOf(one)}").FirstOrDefault(),
+            last.Cordoned);
         var forecast = session.CopyRate.Add(Environment.TickCount64, BytesOf(moving));
         return new(query.Cut(moving.Partitions, move => move.Topic), BytesOf(moving), lastMove, forecast);
 
-        static long BytesOf(Reassignment moves) => moves.Partitions.Sum(move => Math.Max(0, move.CopyBytes));
+        static long BytesOf(Reassignment moves) =>
+            moves.Partitions.Where(move => move.Error is null).Sum(move => Math.Max(0, move.CopyBytes));
     }
 
     /// <summary>Plans moves, and changes nothing.</summary>
@@ -90,7 +93,7 @@ internal static class MoveApi
             { Plan: "balance" } => MovePlans.Balance(layout),
             { Plan: "drain", Broker: { } broker } => MovePlans.Drain(layout, broker),
             { Plan: "leaders" } => MovePlans.PreferredLeaders(layout),
-            { Plan: "undo" } => MovePlans.Undo(layout, session.Move.Last?.Moves.Partitions ?? []),
+            { Plan: "undo" } => MovePlans.Undo(layout, session.Move.Last?.Moves.Partitions ?? throw NoLastMove()),
             { Plan: "partition", Topic: { } topic, Partition: { } partition } =>
                 MovePlans.Place(layout, new(topic, partition), [.. query.Replicas.Split(',').Select(BrokerOf)]),
             { Plan: "topic", Topic: { } topic } => MovePlans.Spread(
@@ -103,6 +106,11 @@ internal static class MoveApi
                 + "topic and partition."),
         };
         return new(plan.Partitions, layout.SharesAfter(plan.Partitions));
+
+        static ApiException NoLastMove() => new(
+            StatusCodes.Status409Conflict,
+            "The way back is not known: you have begun no reassignment in this broker's console since it started. "
+            + "To fill a drained broker again, uncordon it and plan a balance.");
 
         static int BrokerOf(string text) => int.TryParse(text, out var id)
             ? id
@@ -138,6 +146,7 @@ internal static class MoveApi
     {
         await using var admin = new AdminClient(session.Options);
         var plan = Reassignment.Cancel(await admin.ListPartitionReassignmentsAsync(session.Ended));
+        session.Move.NoteCancelled(plan);
         return await new MoveRun(admin, null).CancelAsync(plan, session.Ended);
     }
 

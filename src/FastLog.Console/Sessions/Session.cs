@@ -14,13 +14,16 @@ using Microsoft.AspNetCore.Http;
 namespace FastLog.WebConsole.Sessions;
 
 /// <summary>
-/// One login. Sessions share nothing, so nobody sees what another user's ACLs allow. Where nobody logs in, all browsers
+/// One login. Users share nothing, so nobody sees what another user's ACLs allow. Where nobody logs in, all browsers
 /// have the same session. A suspended session keeps only its login, and connects again when it is used.
 /// </summary>
-internal sealed class Session(string? user, ConsumerOptions options)
+internal sealed class Session(string? user, ConsumerOptions options, LastMoves? lastMoves = null)
     : IAsyncDisposable, IBindableFromHttpContext<Session>
 {
     private const int LoggedNameLengthMax = 1_000;
+
+    /// <summary>What brokers take in one request by default. Below that, only a topic's own limit counts.</summary>
+    private const int RecordBytesMax = 100 << 20;
 
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _ended = new();
@@ -49,7 +52,7 @@ internal sealed class Session(string? user, ConsumerOptions options)
 
     public MirrorHistory MirrorLags => Resume().MirrorLags;
 
-    public BackgroundMove Move { get; } = new(options);
+    public BackgroundMove Move { get; } = new(options, user ?? "", lastMoves ?? new());
 
     public Cached<(IReadOnlyList<HealthRow> Checks, int PartitionsCount)> Health => Resume().Health;
 
@@ -61,8 +64,8 @@ internal sealed class Session(string? user, ConsumerOptions options)
 
     public long UsedAt { get; set; }
 
-    /// <summary>At a limit, the lowest goes first. Only its own session can report on a move, or undo it.</summary>
-    public (bool IsMoving, long UsedAt) Rank => (Move.Last is { Running: true }, UsedAt);
+    /// <summary>At a limit, the lowest goes first. A move needs the login of the session that began it.</summary>
+    public (bool IsMoving, long UsedAt) Rank => (Move.IsRunning, UsedAt);
 
     public bool IsSuspended => _reads is null;
 
@@ -90,6 +93,8 @@ internal sealed class Session(string? user, ConsumerOptions options)
         ClientId = options.ClientId,
         Security = options.Security,
         LingerMs = 0,
+        MaxRequestSizeBytes = RecordBytesMax,
+        BufferMemoryBytes = RecordBytesMax,
         RequestTimeoutMs = options.RequestTimeoutMs,
         DeliveryTimeoutMs = options.RequestTimeoutMs,
         MaxBlockMs = options.RequestTimeoutMs,

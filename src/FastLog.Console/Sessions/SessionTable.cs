@@ -3,6 +3,7 @@ using FastLog.Client;
 using FastLog.Protocol;
 using FastLog.WebConsole.Api;
 using FastLog.WebConsole.SignOn;
+using FastLog.WebConsole.Views;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -19,6 +20,7 @@ internal sealed class SessionTable(BrokerAccess access, TimeProvider time, ILogg
     private static readonly TimeSpan UpkeepPeriod = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<string, Session> _sessions = new(StringComparer.Ordinal);
+    private readonly LastMoves _lastMoves = new();
 
     public SessionLimits Limits { get; init; } = new();
 
@@ -87,7 +89,7 @@ internal sealed class SessionTable(BrokerAccess access, TimeProvider time, ILogg
     {
         foreach (var (id, session) in _sessions)
         {
-            if (time.GetElapsedTime(session.UsedAt) > IdleTimeMax && session.Move.Last is not { Running: true })
+            if (time.GetElapsedTime(session.UsedAt) > IdleTimeMax && !session.Move.IsRunning)
             {
                 await EndAsync(id, "it is idle");
             }
@@ -191,7 +193,7 @@ internal sealed class SessionTable(BrokerAccess access, TimeProvider time, ILogg
     }
 
     private Session Begin(string? user, string? password, ConsumerOptions options, UserTokens? tokens = null) =>
-        new(user, options)
+        new(user, options, _lastMoves)
         {
             UsedAt = time.GetTimestamp(),
             OpenRegistry = () => access.Registry(user, password, tokens),

@@ -5,63 +5,68 @@ using Microsoft.AspNetCore.Http;
 
 namespace FastLog.WebConsole.Views;
 
-/// <summary>The reassignment that a session began last.</summary>
-internal sealed record MoveOutcome(bool Running, Reassignment Moves, string? Error = null);
-
 /// <summary>Stays with a reassignment when the page is closed: its end removes the throttle and elects.</summary>
-internal sealed class BackgroundMove(ClientOptions options)
+internal sealed class BackgroundMove(ClientOptions options, string user, LastMoves lastMoves)
 {
-    private MoveOutcome? _last;
-    private int? _drained;
+    private volatile bool _isRunning;
 
-    public MoveOutcome? Last => Volatile.Read(ref _last);
+    /// <summary>The user's last reassignment, from whichever session.</summary>
+    public MoveOutcome? Last => lastMoves.Of(user);
+
+    /// <summary>Whether a reassignment depends on this session's login.</summary>
+    public bool IsRunning => _isRunning;
 
     /// <summary>Returns when the brokers have been told.</summary>
     public async Task BeginAsync(MoveRequest request, CancellationToken stopping)
     {
         var plan = new Reassignment(false, request.Partitions);
-        var before = Last;
-        if (before is { Running: true }
-            || !ReferenceEquals(Interlocked.CompareExchange(ref _last, new(true, plan), before), before))
-        {
-            throw new ApiException(
-                StatusCodes.Status409Conflict, "Partitions are still moving. Wait for them, or cancel the moves.");
-        }
-
+        var before = lastMoves.Change(user, last => last is { Running: true }
+            ? throw new ApiException(
+                StatusCodes.Status409Conflict, "Partitions are still moving. Wait for them, or cancel the moves.")
+            : new(true, plan));
+        _isRunning = true;
         var admin = new AdminClient(options);
         var run = new MoveRun(admin, request.ThrottleBytesPerSecond);
         try
         {
-            if (request.Drains is not { } drained || DrainCordon.IsWanted(plan, drained))
+            if (request.Undoes && before?.Cordoned is { } cordoned)
             {
-                await CordonAsync(admin, request, stopping);
+                await TryCordonAsync(admin, cordoned, isCordoned: false, stopping);
+            }
+            else if (request.Drains is { } drained && DrainCordon.IsWanted(plan, drained))
+            {
+                await TryCordonAsync(admin, drained, isCordoned: true, stopping);
+                lastMoves.Change(user, last => last! with { Cordoned = drained });
             }
 
             _ = FinishAsync(admin, run, await run.BeginAsync(plan, stopping), stopping);
         }
         catch
         {
-            Volatile.Write(ref _last, before);
+            _isRunning = false;
+            lastMoves.Change(user, _ => before);
             await admin.DisposeAsync();
             throw;
         }
     }
 
-    private async Task CordonAsync(AdminClient admin, MoveRequest request, CancellationToken stopping)
+    /// <summary>Notes that the user takes these moves back, so that their end is not blamed on someone else.</summary>
+    public void NoteCancelled(Reassignment plan) => lastMoves.Change(user, last => last is { Running: true }
+        ? last with { Cancelled = [.. last.Cancelled, .. plan.Partitions.Select(KeyOf)] }
+        : last);
+
+    private static TopicAndPartition KeyOf(PartitionMove move) => new(move.Topic, move.Partition);
+
+    private static async Task TryCordonAsync(AdminClient admin, int broker, bool isCordoned, CancellationToken stopping)
     {
         try
         {
-            if ((request.Undoes ? _drained : request.Drains) is { } broker)
-            {
-                await admin.SetCordonedAsync(broker, isCordoned: !request.Undoes, stopping);
-            }
+            await admin.SetCordonedAsync(broker, isCordoned, stopping);
         }
         catch (KafkaException e) when (DrainCordon.IsNotPossible(e))
         {
-            // The list of brokers shows that it is not cordoned.
+            // The list of brokers shows whether it is cordoned.
         }
-
-        _drained = request.Drains;
     }
 
     private async Task FinishAsync(AdminClient admin, MoveRun run, Reassignment moves, CancellationToken stopping)
@@ -77,7 +82,8 @@ internal sealed class BackgroundMove(ClientOptions options)
             error = e.Message;
         }
 
-        Volatile.Write(ref _last, new(false, moves, error));
+        _isRunning = false;
+        lastMoves.Change(user, last => last! with { Running = false, Moves = moves, Error = error });
         await admin.DisposeAsync();
     }
 }

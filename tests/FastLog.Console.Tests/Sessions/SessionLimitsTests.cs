@@ -48,6 +48,20 @@ public sealed class SessionLimitsTests : IClassFixture<MockProvider>, IAsyncDisp
     }
 
     [Fact]
+    public async Task The_last_reassignment_outlasts_its_login_and_only_its_user_sees_it()
+    {
+        var first = (await LogInAsync("mover"))[0];
+        var move = _sessions.Find(first)!.Move;
+        await move.BeginAsync(new([new("t", 0, [1], [2], "it cannot move")]), default);
+        await Wait.UntilAsync(() => move.Last is { Running: false });
+        await _sessions.EndAsync(first, "the user has logged out");
+
+        var ids = await LogInAsync("mover", "other");
+
+        Assert.Equal(["t", null], ids.Select(id => _sessions.Find(id)!.Move.Last?.Moves.Partitions[0].Topic));
+    }
+
+    [Fact]
     public async Task A_full_table_ends_the_sessions_that_have_been_idle_longest()
     {
         var ids = await LogInAsync("a", "b", "c", "d");
