@@ -8,9 +8,8 @@ namespace FastLog.Client;
 /// <content>What the client's own user may do.</content>
 public sealed partial class AdminClient
 {
-    /// <summary>Whether the user has Alter on the cluster, which changing ACLs takes. Such a change has no dry run.
-    /// </summary>
-    internal Task<bool> MayAlterClusterAsync(CancellationToken cancellationToken) => RetryAsync(
+    /// <summary>Whether the user has a right on the cluster. Some changes, as of ACLs, have no dry run.</summary>
+    internal Task<bool> MayOnClusterAsync(AclOperation operation, CancellationToken cancellationToken) => RetryAsync(
         AdminErrors.Read,
         async () =>
         {
@@ -18,7 +17,7 @@ public sealed partial class AdminClient
             var request = new DescribeClusterRequest { IncludeClusterAuthorizedOperations = true };
             var response = await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false);
             return response.ErrorCode == ErrorCode.None
-                ? AclOperations.Has(response.ClusterAuthorizedOperations, AclOperation.Alter)
+                ? AclOperations.Has(response.ClusterAuthorizedOperations, operation)
                 : throw KafkaException.For(response.ErrorCode, "the cluster", response.ErrorMessage);
         },
         cancellationToken);

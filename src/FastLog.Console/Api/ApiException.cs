@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Text.Json;
 using FastLog.Client;
 using FastLog.Protocol;
 using FastLog.Schemas;
@@ -32,9 +31,7 @@ internal sealed class ApiException(int status, string message) : Exception(messa
         ApiException e => (e.Status, new(e.Message)),
         KafkaException e => (StatusOf(e.ErrorCode), new(e.Message, e.ErrorCode.Name())),
         SchemaRegistryException e => (StatusOf(e), new(e.Message)),
-        BadHttpRequestException { InnerException: JsonException json } e =>
-            (e.StatusCode, new($"{json.Message} /api lists the fields of each request.")),
-        BadHttpRequestException e => (e.StatusCode, new(e.Message)),
+        BadHttpRequestException e => (e.StatusCode, new(BindingFaults.Explain(e))),
         FormatException or InvalidDataException or ArgumentException or ProtocolException or SchemaException =>
             (StatusCodes.Status400BadRequest, new(failure.Message)),
         _ => (StatusCodes.Status500InternalServerError, new("The console failed. The broker's log says why.")),

@@ -107,13 +107,14 @@ internal static class GroupApi
         string sort = "name",
         CancellationToken cancellationToken = default)
     {
-        var groups = sort switch
+        ApiException.Require(sort is "name" or "lag" or "behind", "'sort' must be name, lag or behind.");
+        var silent = Doubt.Of(await session.AttendanceAsync()).SilentIds;
+        var groups = silent.Count > 0 ? await ListWithoutAsync(session.Admin, silent, cancellationToken) : sort switch
         {
             "name" => await session.GroupsAsync(),
             "lag" => (await session.LagsAsync()).OrderByDescending(one => one.Lag).Select(one => one.Group),
-            "behind" => (await session.LagsAsync()).OrderByDescending(one => RankOf(GroupStanding.Of(one), one.Lag))
+            _ => (await session.LagsAsync()).OrderByDescending(one => RankOf(GroupStanding.Of(one), one.Lag))
                 .Select(one => one.Group),
-            _ => throw new FormatException("'sort' must be name, lag or behind."),
         };
         var page = query.Cut(groups, group => group.GroupId);
         var asking = Optional.ReadAsync(
@@ -126,12 +127,16 @@ internal static class GroupApi
                 ? RowOf(lag, (await asking)?.GetValueOrDefault(group.GroupId))
                 : new GroupRow(group.GroupId, group.Type, group.State, null, [], null)));
         // The page's own figures are newer than those that chose it.
-        return page.With(sort switch
+        var sorted = page.With(sort switch
         {
             "lag" => rows.OrderByDescending(row => row.Lag),
             "behind" => rows.OrderByDescending(row => RankOf(row.Standing, row.Lag)),
             _ => rows.AsEnumerable(),
         });
+        return silent.Count == 0 ? sorted : sorted with
+        {
+            Missing = [.. silent.Select(id => $"Broker {id} does not answer, so its groups are missing.")],
+        };
 
         static (long?, long?) RankOf(GroupStanding? standing, long? lag) => (standing?.RankMs, lag);
     }
@@ -149,12 +154,14 @@ internal static class GroupApi
         return new(outlooks.Count, [.. reports.OfType<GroupReport>().SelectMany(one => FindingsOf(one).Take(1))]);
     }
 
-    /// <summary>Describes a group's lag: by partition, as time, and its samples after 'afterMs'.</summary>
+    /// <summary>Describes a group's lag: by partition, as time, and its samples after 'afterMs'. 'sort' orders the
+    /// partitions by name, lag (in records) or behind (in time); those whose end is not known count as worst.</summary>
     public static async Task<GroupState> DescribeAsync(
         Session session,
         string id,
         [AsParameters] PageQuery query,
         long afterMs = 0,
+        string sort = "name",
         CancellationToken cancellationToken = default)
     {
         var report = await GroupReport.ReadAsync(session.Admin, id, cancellationToken);
@@ -163,7 +170,7 @@ internal static class GroupApi
         var asking = afterMs == 0 || lag.Group.Type == "share"
             ? ReadActivityAsync(session.Admin, id, cancellationToken)
             : Task.FromResult<List<GroupActivity>>([]);
-        var page = query.Cut(lag.Partitions, partition => partition.Partition.ToString());
+        var page = query.Cut(Sort(lag.Partitions, sort), partition => partition.Partition.ToString());
         // Kafka and older releases report no ages, so their records are read.
         var unread = page.Items.Where(item => item is { Lag: > 0, Committed: >= 0, End: not null, BehindMs: null })
             .ToDictionary(item => item.Partition, item => (item.Committed!.Value, item.End!.Value));
@@ -277,6 +284,26 @@ internal static class GroupApi
         await reset.ExecuteAsync(session.Admin, session.Ended);
         return TypedResults.NoContent();
     }
+
+    // A survey of all groups would fail as a whole, and wait for the leaders that are gone.
+    private static async Task<IEnumerable<GroupListing>> ListWithoutAsync(
+        AdminClient admin, IReadOnlyList<int> silent, CancellationToken cancellationToken)
+    {
+        var brokers = (await admin.DescribeClusterAsync(cancellationToken)).Brokers.Select(broker => broker.NodeId);
+        var listed = await Task.WhenAll(
+            brokers.Except(silent).Select(broker => admin.ListCoordinatedGroupsAsync(broker, cancellationToken)));
+        return listed.SelectMany(ofBroker => ofBroker, (_, one) => one.Group).DistinctBy(group => group.GroupId)
+            .OrderBy(group => group.GroupId, StringComparer.Ordinal);
+    }
+
+    private static IEnumerable<PartitionLag> Sort(IReadOnlyList<PartitionLag> partitions, string sort) => sort switch
+    {
+        "name" => partitions,
+        "lag" => partitions.OrderByDescending(one => (one.End is null, one.Lag ?? one.Uncommitted)),
+        "behind" =>
+            partitions.OrderByDescending(one => (one.End is null, one.BehindMs ?? 0, one.Lag ?? one.Uncommitted)),
+        _ => throw new FormatException("'sort' must be name, lag or behind."),
+    };
 
     // Every broker may have a part: coordinators move, and a share group's partitions have several leaders.
     private static async Task<List<GroupActivity>> ReadActivityAsync(

@@ -1,10 +1,15 @@
 using System.ComponentModel;
+using System.Text.Json.Serialization;
 
 namespace FastLog.WebConsole.Api;
 
 /// <summary>One page of a list, and how many items the whole list has.</summary>
 internal sealed record Paged<T>(IReadOnlyList<T> Items, int Total, int Page, int Size)
 {
+    /// <summary>Why the list may lack items.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Missing { get; init; }
+
     public Paged<TOther> With<TOther>(IEnumerable<TOther> items) => new([.. items], Total, Page, Size);
 }
 

@@ -10,8 +10,9 @@ using Microsoft.AspNetCore.Routing;
 
 namespace FastLog.WebConsole.Api;
 
-/// <summary>A share group's dead letter topic; null when it has none.</summary>
-internal sealed record DeadLetterSettings(string? Topic);
+/// <summary>A share group's dead letter topic; null when it has none. Letters in Kafka's format lack the record's
+/// headers, and often its key and value, so they cannot be sent again.</summary>
+internal sealed record DeadLetterSettings(string? Topic, bool KafkaFormat);
 
 /// <summary>A record of the dead letter topic.</summary>
 internal sealed record LetterRequest(int Partition, long Offset);
@@ -32,8 +33,11 @@ internal static class QueueApi
     public static async Task<DeadLetterSettings> DescribeAsync(Session session, string id)
     {
         var configs = await session.Admin.DescribeConfigsAsync(ConfigResourceType.Group, id, session.Ended);
-        var topic = configs.FirstOrDefault(entry => entry.Name == GroupConfig.DeadLetterTopicKey)?.Value;
-        return new(string.IsNullOrEmpty(topic) ? null : topic);
+        var (own, kafkas) = (TopicIn(GroupConfig.DeadLetterTopicKey), TopicIn(DeadLetterQueue.TopicKey));
+        return new(own ?? kafkas, KafkaFormat: own is null && kafkas is not null);
+
+        string? TopicIn(string key) =>
+            configs.FirstOrDefault(entry => entry.Name == key)?.Value?.Trim() is { Length: > 0 } topic ? topic : null;
     }
 
     /// <summary>Writes dead letters to the partitions that they came from, in the order given. They stay in the dead
@@ -46,8 +50,10 @@ internal static class QueueApi
                 && letters.All(letter => letter is { Partition: >= 0, Offset: >= 0 }),
             $"A request must list from 1 to {RecordQuery.LimitMax} dead letters to resend, "
             + "each by its partition and offset.");
-        var topic = (await DescribeAsync(session, id)).Topic;
+        var (topic, isKafkaFormat) = await DescribeAsync(session, id);
         ApiException.Require(topic is not null, $"Group {id} has no dead letter topic.");
+        ApiException.Require(
+            !isKafkaFormat, "Dead letters in Kafka's format are not whole records. Send the original records again.");
         ApiException.Require((shownTopic ?? topic) == topic, $"The dead letter topic is {topic} now. Reload the page.");
         var group = await GroupLag.ReadAsync(session.Admin, id, session.Ended);
         await using var producer = session.NewProducer();
@@ -58,6 +64,7 @@ internal static class QueueApi
             {
                 var letter = await RecordApi.FindAsync(session, topic, partition, offset, session.Ended);
                 var (source, record) = DeadLetters.Restore(letter, group);
+                RecordApi.ProtectInternal(source, force: false);
                 // A producer would create a topic that is not there.
                 await PartitionLookup.FindAsync(session.Admin, [(source, [record.Partition])], session.Ended);
                 outcomes.Add(new(partition, offset, await producer.ProduceAsync(source, record, session.Ended), null));

@@ -11,8 +11,12 @@ using Microsoft.AspNetCore.Routing;
 
 namespace FastLog.WebConsole.Api;
 
+/// <summary>A header to write.</summary>
+internal sealed record HeaderRequest(string Name, string? Value);
+
 /// <summary>A record to write. With 'hex', key and value are bytes in hex. A null value is a tombstone.
-/// With 'valueSubject' or 'keySubject', that part is JSON, which the subject's latest schema encodes.</summary>
+/// With 'valueSubject' or 'keySubject', that part is JSON, which the subject's latest schema encodes.
+/// 'headerList' is for headers whose names repeat or whose order matters; they follow those of 'headers'.</summary>
 internal sealed record RecordRequest(
     string? Value,
     string? Key = null,
@@ -20,7 +24,8 @@ internal sealed record RecordRequest(
     int? Partition = null,
     bool Hex = false,
     string? KeySubject = null,
-    string? ValueSubject = null);
+    string? ValueSubject = null,
+    List<HeaderRequest>? HeaderList = null);
 
 /// <summary>Reading and writing records.</summary>
 internal static class RecordApi
@@ -67,14 +72,19 @@ internal static class RecordApi
     }
 
     /// <summary>Gives all records that a query finds, uncut, as 'jsonl' or 'csv': each partition from its oldest on,
-    /// and at most 100,000. If records are missing, the last lines say why.</summary>
+    /// and at most 'limit' or 100,000. If records are missing, the last lines say why.</summary>
     public static async Task ExportAsync(
         Session session, [AsParameters] RecordQuery query, HttpContext context, string format = "jsonl")
     {
         query.Check();
         ApiException.Require(query.From != "tail", "A tail has no end, so it cannot be downloaded.");
         var (export, response) = (RecordExport.Of(format), context.Response);
-        var all = query with { From = query.GoesBack() ? "oldest" : query.From ?? "oldest", Limit = ExportRecordsMax };
+        var isLimited = context.Request.Query.ContainsKey("limit");
+        var all = query with
+        {
+            From = query.GoesBack() ? "oldest" : query.From ?? "oldest",
+            Limit = isLimited ? query.Limit : ExportRecordsMax,
+        };
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, session.Ended);
         var last = new ScanStep([]);
         try
@@ -87,7 +97,8 @@ internal static class RecordApi
             last = last with { Error = e.Message };
         }
 
-        var ending = last.Error ?? (last.Next is null ? null : $"a download has at most {ExportRecordsMax} records");
+        var ending = last.Error
+            ?? (last.Next is null || isLimited ? null : $"a download has at most {ExportRecordsMax} records");
         foreach (var note in (last.Missing ?? []).Append(ending).OfType<string>())
         {
             await response.WriteAsync(export.Note(note), stop.Token);
@@ -121,9 +132,12 @@ internal static class RecordApi
         return Results.File(bytes, Bytes, $"{topic}-{partition}-{offset}.{part}");
     }
 
-    /// <summary>Writes one record, and answers when all in-sync replicas have it.</summary>
-    public static async Task<DeliveryResult> ProduceAsync(Session session, string topic, RecordRequest record)
+    /// <summary>Writes one record, and answers when all in-sync replicas have it. An internal topic needs 'force'.
+    /// </summary>
+    public static async Task<DeliveryResult> ProduceAsync(
+        Session session, string topic, RecordRequest record, bool force = false)
     {
+        ProtectInternal(topic, force);
         ApiException.Require(record.Partition is not < 0, "'partition' cannot be below 0.");
         // A producer would create a topic that is not there.
         await PartitionLookup.FindAsync(
@@ -135,7 +149,7 @@ internal static class RecordApi
             {
                 Key = await BytesOfAsync(record.Key, record.KeySubject),
                 Value = await BytesOfAsync(record.Value, record.ValueSubject),
-                Headers = [.. (record.Headers ?? []).Select(header => HeaderOf(header.Key, header.Value))],
+                Headers = [.. HeadersOf(record.Headers, record.HeaderList) ?? []],
                 Partition = record.Partition ?? TopicProducer.AnyPartition,
             },
             session.Ended);
@@ -194,6 +208,18 @@ internal static class RecordApi
         }
     }
 
-    public static RecordHeader HeaderOf(string key, string? value) =>
+    public static void ProtectInternal(string topic, bool force) => ApiException.Require(
+        force || !InternalTopics.Contains(topic),
+        $"Topic {topic} is internal, and a record from elsewhere could corrupt it. Choose another topic.");
+
+    /// <summary>The headers of a request; null if it says nothing about them.</summary>
+    public static IEnumerable<RecordHeader>? HeadersOf(Dictionary<string, string?>? named, List<HeaderRequest>? listed)
+    {
+        ApiException.Require(listed?.Contains(null!) != true, "Each item of 'headerList' needs a name and a value.");
+        return named is null && listed is null ? null : (named ?? []).Select(one => HeaderOf(one.Key, one.Value))
+            .Concat((listed ?? []).Select(one => HeaderOf(one.Name, one.Value)));
+    }
+
+    private static RecordHeader HeaderOf(string key, string? value) =>
         new(Encoding.UTF8.GetBytes(key), value is null ? null : Encoding.UTF8.GetBytes(value));
 }

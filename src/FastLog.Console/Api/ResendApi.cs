@@ -23,7 +23,11 @@ internal sealed record PartEdit(string? Text, EditEncoding Encoding = EditEncodi
 
 /// <summary>What differs from the original. Parts that are left out are copied byte for byte.</summary>
 internal sealed record ResendRequest(
-    int? Partition = null, PartEdit? Key = null, PartEdit? Value = null, Dictionary<string, string?>? Headers = null);
+    int? Partition = null,
+    PartEdit? Key = null,
+    PartEdit? Value = null,
+    Dictionary<string, string?>? Headers = null,
+    List<HeaderRequest>? HeaderList = null);
 
 /// <summary>Sending a stored record again.</summary>
 internal static class ResendApi
@@ -33,18 +37,26 @@ internal static class ResendApi
         .AddEndpointFilter(RecordApi.BoundAsync);
 
     /// <summary>Writes a record again with the current time, to its own topic or to the topic 'to'. By default it
-    /// keeps its partition if topic and key stay the same, and is otherwise partitioned by its key.</summary>
+    /// keeps its partition if topic and key stay the same, and is otherwise partitioned by its key. An internal
+    /// topic needs 'force'.</summary>
     public static async Task<DeliveryResult> ResendAsync(
-        Session session, string topic, int partition, long offset, ResendRequest edits, string? to = null)
+        Session session,
+        string topic,
+        int partition,
+        long offset,
+        ResendRequest edits,
+        string? to = null,
+        bool force = false)
     {
+        to ??= topic;
+        RecordApi.ProtectInternal(to, force);
         ApiException.Require(edits.Partition is not < 0, "'partition' cannot be below 0.");
         var original = await RecordApi.FindAsync(session, topic, partition, offset, session.Ended);
-        to ??= topic;
         // The original's producer may have another partitioner, and a key's records must stay in order.
         var target = edits.Partition ?? (to == topic && edits.Key is null ? partition : (int?)null);
         // A producer would create a topic that is not there.
         await PartitionLookup.FindAsync(session.Admin, [(to, target is { } only ? [only] : [])], session.Ended);
-        var headers = edits.Headers?.Select(one => RecordApi.HeaderOf(one.Key, one.Value))
+        var headers = RecordApi.HeadersOf(edits.Headers, edits.HeaderList)
             ?? original.Headers.Select(one => new RecordHeader(Encoding.UTF8.GetBytes(one.Key), one.Value?.ToArray()));
         var record = new ProducerRecord
         {
@@ -79,11 +91,7 @@ internal static class ResendApi
         var subject = WireFormat.Subject(original.Topic, isKey);
         var (id, schema, stored) = await session.Registry.OpenInAsync(subject, data, header, session.Ended)
             ?? throw new ApiException(StatusCodes.Status400BadRequest, "The original record names no schema.");
-        ApiException.Require(
-            schema.Type != SchemaType.Protobuf || stored.Span is [0, ..],
-            "Only records of a Protobuf schema's first message can be edited here. Use 'fastlog produce' with "
-            + "--value-message or --key-message.");
-        var body = schema.FromJson(json);
+        var body = schema.FromEditedJson(stored, json);
         // Where a header names the schema, it also holds Protobuf's message indexes.
         return id is { } framed ? WireFormat.Frame(framed, body) : body[(stored.Length - data.Length)..];
     }

@@ -1,4 +1,5 @@
 using FastLog.Client;
+using FastLog.Operations;
 using FastLog.Security.Authentication;
 using FastLog.Security.Authorization;
 using FastLog.Security.Quotas;
@@ -21,15 +22,21 @@ internal static class SecurityApi
 {
     public static void Map(IEndpointRouteBuilder api)
     {
+        api.MapGet("/rights", RightsAsync);
         api.MapGet("/acls", AclsAsync);
         api.MapPost("/acls", AddAclAsync);
         api.MapDelete("/acls", DeleteAclAsync);
         api.MapGet("/users", UsersAsync);
+        api.MapPost("/users", AddUserAsync);
         api.MapPut("/users", SetPasswordAsync);
         api.MapDelete("/users", DeleteUserAsync);
         api.MapGet("/quotas", QuotasAsync);
         api.MapPut("/quotas", SetQuotaAsync);
     }
+
+    /// <summary>Tells what the user may change in the cluster as a whole.</summary>
+    public static Task<ClusterRights> RightsAsync(Session session, CancellationToken cancellationToken) =>
+        ClusterRights.ReadAsync(session.Admin, cancellationToken);
 
     /// <summary>Lists ACLs.</summary>
     public static async Task<Paged<AclBinding>> AclsAsync(Session session, [AsParameters] PageQuery query) =>
@@ -38,6 +45,7 @@ internal static class SecurityApi
     /// <summary>Adds an ACL.</summary>
     public static async Task<NoContent> AddAclAsync(Session session, AclBinding acl)
     {
+        AccessEntries.Check(acl);
         await session.Admin.CreateAclsAsync([acl], session.Ended);
         return TypedResults.NoContent();
     }
@@ -61,6 +69,16 @@ internal static class SecurityApi
     /// <summary>Lists the users of SCRAM.</summary>
     public static async Task<Paged<UserDescription>> UsersAsync(Session session, [AsParameters] PageQuery query) =>
         query.Cut(await session.Admin.DescribeUsersAsync(session.Ended), user => user.Name);
+
+    /// <summary>Creates a user who does not exist yet, for both mechanisms of SCRAM.</summary>
+    public static async Task<NoContent> AddUserAsync(Session session, Credentials login)
+    {
+        AccessEntries.CheckName("name", login.User);
+        return (await session.Admin.DescribeUsersAsync(session.Ended)).Any(known => known.Name == login.User)
+            ? throw new ApiException(
+                StatusCodes.Status409Conflict, $"User {login.User} exists already. Use Set password to change it.")
+            : await SetPasswordAsync(session, login);
+    }
 
     /// <summary>Creates a user or changes the password, for both mechanisms of SCRAM.</summary>
     public static async Task<NoContent> SetPasswordAsync(Session session, Credentials login)
@@ -97,6 +115,12 @@ internal static class SecurityApi
         if (QuotaEntity.TryRead(quota.Entity.Select(part => (part.Key, part.Value)), out var entity) is { } fault)
         {
             throw new FormatException(fault);
+        }
+
+        // A quota that is there already can still be removed.
+        foreach (var (type, name) in quota.Entity.Where(_ => quota.Value is not null))
+        {
+            AccessEntries.CheckName(type, name ?? "");
         }
 
         await session.Admin.AlterClientQuotasAsync(

@@ -13,7 +13,7 @@ namespace FastLog.WebConsole.Api;
 
 /// <summary>A topic to create. What is left out gets the broker's default.</summary>
 internal sealed record TopicRequest(
-    string Name, int? Partitions = null, short? Replicas = null, Dictionary<string, string>? Configs = null);
+    string Name, int? Partitions = null, int? Replicas = null, Dictionary<string, string>? Configs = null);
 
 /// <summary>How many partitions a topic is to have in all.</summary>
 internal sealed record PartitionsRequest(int Count);
@@ -82,9 +82,15 @@ internal static class TopicApi
     }
 
     /// <summary>Creates a topic.</summary>
-    public static Task<CreatedTopic> CreateAsync(Session session, TopicRequest topic) => session.Admin.CreateTopicAsync(
-        new(topic.Name, topic.Partitions ?? -1, topic.Replicas ?? -1) { Configs = topic.Configs ?? [] },
-        cancellationToken: session.Ended);
+    public static Task<CreatedTopic> CreateAsync(Session session, TopicRequest topic)
+    {
+        ApiException.Require(
+            topic.Replicas is null or (>= -1 and <= short.MaxValue),
+            $"A topic cannot have {topic.Replicas} replicas. Choose from 1 to the number of brokers.");
+        return session.Admin.CreateTopicAsync(
+            new(topic.Name, topic.Partitions ?? -1, (short)(topic.Replicas ?? -1)) { Configs = topic.Configs ?? [] },
+            cancellationToken: session.Ended);
+    }
 
     /// <summary>Describes a topic and its partitions: leaders, replicas, offsets and sizes.</summary>
     public static async Task<TopicState> DescribeAsync(

@@ -22,7 +22,8 @@ internal sealed record RecordExport(
         "jsonl" => new(JsonLines, "", Json, note => Json(new { Error = note })),
         "csv" => new(
             "text/csv; charset=utf-8",
-            "partition,offset,timestampMs,key,value,headers\r\n",
+            // Without the byte-order mark, Excel reads the file in the system's code page.
+            "\uFEFFpartition,offset,timestampMs,key,value,headers\r\n",
             CsvOf,
             note => $"{Cell($"Incomplete: {note}")},,,,,\r\n"),
         _ => throw new FormatException("'format' must be jsonl or csv."),

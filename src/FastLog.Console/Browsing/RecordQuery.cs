@@ -65,7 +65,10 @@ internal sealed record RecordQuery(
     public TimeRange ReadTimes(DateTimeOffset now)
     {
         long?[] starts = [From == "time" ? Read(At, "'at'") : null, Read(Since, "'since'")];
-        return new(starts.Max(), Read(Until, "'until'"));
+        var range = new TimeRange(starts.Max(), Read(Until, "'until'"));
+        return range.SinceMs >= range.UntilMs
+            ? throw new FormatException("The range of time starts after its end. Choose an earlier start.")
+            : range;
 
         long? Read(string? text, string name) =>
             string.IsNullOrEmpty(text) ? null : TimeText.Parse(text, name, now, userZone: null);

@@ -1,6 +1,7 @@
 using FastLog.Client;
 using FastLog.Operations;
 using FastLog.WebConsole.Sessions;
+using FastLog.WebConsole.Views;
 
 namespace FastLog.WebConsole.Browsing;
 
@@ -27,6 +28,7 @@ internal sealed class RecordScan(
 {
     private const int ProgressPeriodMs = 200;
     private const int TailPeriodMs = 1_000;
+    private const int PartitionsPeriodMs = 2_000;
     private const int SearchMsMax = 60_000;
     private const int WindowOffsetsMin = 256;
     private const int WindowOffsetsMax = 1 << 20;
@@ -133,32 +135,79 @@ internal sealed class RecordScan(
     }
 
     // Nobody reads more than a page a second. Beyond that the tail pauses and starts again at the end, so that watching
-    // a busy topic does not cost the broker a whole consumer.
+    // a busy topic does not cost the broker a whole consumer. When partitions come, it goes on where it was.
     private async Task TailAsync(CancellationToken cancellationToken)
     {
+        Dictionary<int, long> positions = [];
+        int? knownCount = null;
         while (true)
         {
             var (ranges, missing) = await FindRangesAsync(goesBack: false, cancellationToken);
-            await SendAsync(new([], Missing: missing));
-            await using (var reader = new RangeReader(_options, ranges))
+            var count = ranges.Count + missing.Length;
+            for (var added = knownCount ?? count; added < count; added++)
             {
-                for (var (count, sinceMs) = (0, 0L); count < query.Limit;)
-                {
-                    var found = await _picker.PickAsync(reader, query.Limit, cancellationToken);
-                    if (Environment.TickCount64 - sinceMs >= TailPeriodMs)
-                    {
-                        (count, sinceMs) = (0, Environment.TickCount64);
-                    }
+                positions[added] = 0;
+            }
 
-                    count += found.Count;
-                    if (found.Count > 0)
-                    {
-                        await SendAsync(new(found, Skipped: count >= query.Limit, Missing: missing));
-                    }
+            knownCount = count;
+            await SendAsync(new([], Missing: missing));
+            bool isTooFast;
+            await using (var reader = new RangeReader(_options, ranges.ToDictionary(
+                range => range.Key,
+                range => (positions.GetValueOrDefault(range.Key.Partition, range.Value.First), range.Value.End))))
+            {
+                using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+                var following = FollowAsync(reader, missing, stop.Token);
+                var watching = WaitForPartitionsAsync(ranges.Count, stop.Token);
+                await Task.WhenAny(following, watching);
+                await stop.CancelAsync();
+                await Task.WhenAll(following, watching).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                cancellationToken.ThrowIfCancellationRequested();
+                isTooFast = !following.IsCanceled;
+                await (isTooFast ? following : Task.CompletedTask);
+                foreach (var (partition, position) in reader.Positions)
+                {
+                    positions[partition.Partition] = position;
                 }
             }
 
-            await Task.Delay(TailPeriodMs, cancellationToken);
+            if (isTooFast)
+            {
+                positions.Clear();
+                await Task.Delay(TailPeriodMs, cancellationToken);
+            }
+        }
+    }
+
+    /// <summary>Sends new records until they come too fast.</summary>
+    private async Task FollowAsync(RangeReader reader, string[] missing, CancellationToken cancellationToken)
+    {
+        for (var (count, sinceMs) = (0, 0L); count < query.Limit;)
+        {
+            var found = await _picker.PickAsync(reader, query.Limit, cancellationToken);
+            if (Environment.TickCount64 - sinceMs >= TailPeriodMs)
+            {
+                (count, sinceMs) = (0, Environment.TickCount64);
+            }
+
+            count += found.Count;
+            if (found.Count > 0)
+            {
+                await SendAsync(new(found, Skipped: count >= query.Limit, Missing: missing));
+            }
+        }
+    }
+
+    /// <summary>Returns when more partitions have a leader than the tail follows: new ones, or ones that are back.
+    /// </summary>
+    private async Task WaitForPartitionsAsync(int followedCount, CancellationToken cancellationToken)
+    {
+        for (var ledCount = 0; ledCount <= followedCount;)
+        {
+            await Task.Delay(query.Partition is null ? PartitionsPeriodMs : Timeout.Infinite, cancellationToken);
+            var topic = await Optional.ReadAsync(
+                token => session.Admin.DescribeTopicAsync(query.Topic, token), cancellationToken);
+            ledCount = topic?.Partitions.Count(partition => partition.LeaderId >= 0) ?? 0;
         }
     }
 

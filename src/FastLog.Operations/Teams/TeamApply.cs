@@ -1,5 +1,6 @@
 using FastLog.Client;
 using FastLog.Protocol;
+using FastLog.Security.Authorization;
 
 namespace FastLog.Operations.Teams;
 
@@ -35,7 +36,7 @@ public sealed record TeamApply(
         }
 
         if (changes.Exists(change => change.Kind == "acl")
-            && !await admin.MayAlterClusterAsync(cancellationToken).ConfigureAwait(false))
+            && !await admin.MayOnClusterAsync(AclOperation.Alter, cancellationToken).ConfigureAwait(false))
         {
             plan.Problems.Add("changing ACLs takes Alter on the cluster, which your ACLs do not allow");
         }

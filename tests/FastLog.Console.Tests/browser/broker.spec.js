@@ -398,7 +398,7 @@ test("a queue shows what is in flight and its dead letters, which are sent again
   await expect.poll(async () => (await broker.api("GET", "topics/mails-dead")).partitions.items[0].endOffset).toBe(2);
   await page.goto(`${broker.url}#/groups?id=mailer`);
   await user.click("Dead letters");
-  await expect(user.rows("Dead letters")).toHaveText([/mails-0 at 1rejected1second/, /<b>first<\/b>/]);
+  await expect(user.rows("Dead letters")).toHaveText([/<b>first<\/b>/, /mails-0 at 1rejected1second/]);
   await user.act("Send again");
   await expect(user.rows("Dead letters")).toHaveText([/Sent again$/, /Send again$/]);
   await user.inspect("dead-letters");

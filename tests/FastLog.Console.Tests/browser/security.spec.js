@@ -30,6 +30,12 @@ test("people log in, and see and do what their ACLs allow", async ({ page, user 
   await user.act("Add user", { Name: "reader", Password: "reader-secret" });
   await user.act("Add user", { Name: "guest", Password: "guest-secret" });
   await user.act("Delete", { confirm: "guest" }, user.rows("users").filter({ hasText: "guest" }));
+  await user.click("Add user");
+  await user.submit({ Name: "reader", Password: "other-secret" });
+  await user.sees("User reader exists already");
+  await user.submit({ Name: "carol " });
+  await user.sees("begins or ends with a space");
+  await user.click("Close");
   await expect(user.rows("users")).toHaveText([/admin/, /reader/]);
   await user.click("Quotas");
   await user.act("Set quota", { User: "*", Limit: 1 << 20 });
@@ -58,6 +64,13 @@ test("people log in, and see and do what their ACLs allow", async ({ page, user 
   await user.click("Log out admin");
   await logIn("reader", "reader-secret");
   await expect(user.rows("subjects")).toHaveText([/orders-value/]);
+  await user.click("Security");
+  await user.sees("Your ACLs do not allow this");
+  await expect(page.getByRole("button", { name: "Add user" })).toHaveCount(0);
+  expect(await (await page.request.get(`${broker.url}api/v1/rights`)).json()).toEqual({
+    alter: false,
+    alterConfigs: false,
+  });
   await user.click("Topics");
   await expect(user.rows("topics")).toHaveText([/orders/]);
   await user.click("orders");
@@ -81,7 +94,7 @@ test("people log in, and see and do what their ACLs allow", async ({ page, user 
   ]) {
     expect((await page.request.get(`${broker.url}api/v1/${path}`)).status(), path).toBe(403);
   }
-  expect(broker.child.output).toContain("PUT /api/v1/users by admin");
+  expect(broker.child.output).toContain("POST /api/v1/users by admin");
   expect(broker.child.output).not.toContain("-secret");
 });
 

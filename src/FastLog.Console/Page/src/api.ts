@@ -11,11 +11,14 @@ export type Session = {
   passwords: boolean;
   signOnUrl: string | null;
 };
-export type Paged<T> = { items: T[]; total: number; page: number; size: number };
+export type Paged<T> = { items: T[]; total: number; page: number; size: number; missing?: string[] };
+export type Rights = { alter: boolean; alterConfigs: boolean };
 export type Failure = Error & { status?: number; code?: string };
 export type Answer<T> = { data?: T; error?: Failure };
 
 export const SessionContext = createContext<Session>(null!);
+/** What the user may change in the cluster as a whole, once that is known. */
+export const RightsContext = createContext<Rights | undefined>(undefined);
 
 export const apiUrl = (path: string, query?: Query) => `api/v1/${withQuery(path, query)}`;
 

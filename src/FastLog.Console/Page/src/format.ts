@@ -38,17 +38,17 @@ export const sum = <T>(items: T[], of: (item: T) => number) => items.reduce((tot
 
 export const optionalNumber = (text?: string) => (text ? Number(text) : undefined);
 
-/** Reads lines of name=value. */
-export function pairs(text: string) {
+/** Reads lines of name=value, in their order. A name may be repeated. */
+export function pairList(text: string) {
   const lines = text.split(/\r?\n/).filter((line) => line.trim());
-  return Object.fromEntries(
-    lines.map((line) => {
-      const at = line.indexOf("=");
-      if (at < 1) throw new Error(`"${line}" is not name=value.`);
-      return [line.slice(0, at).trim(), line.slice(at + 1).trim()];
-    }),
-  );
+  return lines.map((line) => {
+    const at = line.indexOf("=");
+    if (at < 1) throw new Error(`"${line}" is not name=value.`);
+    return { name: line.slice(0, at).trim(), value: line.slice(at + 1).trim() };
+  });
 }
+
+export const pairs = (text: string) => Object.fromEntries(pairList(text).map(({ name, value }) => [name, value]));
 
 /** Indents JSON token by token: parsing and printing it would round large numbers. Other text stays as it is. */
 export function prettyJson(text: string) {

@@ -1,6 +1,6 @@
 import { type ComponentType, render } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { refresh, type Session, SessionContext, useApi } from "./api";
+import { refresh, type Rights, RightsContext, type Session, SessionContext, useApi } from "./api";
 import logo from "./logo.svg";
 import { Badge, Heading, Loaded } from "./parts/layout";
 import { link, route } from "./route";
@@ -82,6 +82,7 @@ function Frame({ session }: { session: Session }) {
   const { path, query } = route();
   const current = sections.find((section) => pathOf(section) === path);
   const view = `${path}/${query.id}`;
+  const rights = useApi<Rights>("rights", {}, 0).data;
   const main = useRef<HTMLElement>(null);
   useLayoutEffect(() => {
     main.current!.focus({ preventScroll: true });
@@ -121,13 +122,15 @@ function Frame({ session }: { session: Session }) {
         </aside>
         <main class="stack" key={view} ref={main} tabIndex={-1}>
           <Staleness />
-          {!current ? (
-            <Heading title="No such page" about="Choose a section from the menu." />
-          ) : current.One && query.id ? (
-            <current.One id={query.id} />
-          ) : (
-            <current.All />
-          )}
+          <RightsContext.Provider value={rights}>
+            {!current ? (
+              <Heading title="No such page" about="Choose a section from the menu." />
+            ) : current.One && query.id ? (
+              <current.One id={query.id} />
+            ) : (
+              <current.All />
+            )}
+          </RightsContext.Provider>
         </main>
         <Announcement />
       </div>

@@ -22,7 +22,7 @@ export type ShownRecord = {
   headersCount: number;
   headers: { key: Data; value: Data | null }[];
 };
-type Step = {
+export type Step = {
   records: ShownRecord[];
   scanned?: number;
   total?: number;
@@ -34,6 +34,25 @@ type Step = {
 type Scan = Step & { state: "starting" | "reading" | "done"; failure?: Failure };
 
 const tailRecordsMax = 200;
+
+// A browser opens six connections to a host for all its tabs together, and each tail holds one of them.
+const tailsMax = 3;
+const tails = new BroadcastChannel("tails");
+const tab = Math.random();
+
+/** Tells the other tabs that this one runs a tail, and gives way when too many have begun one after it. */
+function shareConnections(signal: AbortSignal, giveWay: () => void) {
+  const newer = new Set<number>();
+  const say = (runs: boolean) => tails.postMessage({ tab, runs });
+  function hear({ data }: MessageEvent<{ tab: number; runs: boolean }>) {
+    newer[data.runs ? "add" : "delete"](data.tab);
+    if (newer.size >= tailsMax) giveWay();
+  }
+  tails.addEventListener("message", hear, { signal });
+  addEventListener("pagehide", () => say(false), { signal });
+  signal.addEventListener("abort", () => say(false));
+  say(true);
+}
 
 export const rescan = () => dispatchEvent(new Event("rescan"));
 
@@ -49,6 +68,14 @@ export function useScan(url: string, isTail: boolean) {
     reading.current.abort();
     const { signal } = (reading.current = new AbortController());
     setScan({ records: [], state: "starting" });
+    if (isTail)
+      shareConnections(signal, () =>
+        stop(
+          new Error(
+            `This tail has stopped, because a browser can run only ${tailsMax}, and other tabs run newer ones.`,
+          ),
+        ),
+      );
     try {
       for await (const step of stream<Step>(url, signal)) {
         if (step.error) throw new Error(step.error);

@@ -1,6 +1,6 @@
 import type { ComponentChildren as Children } from "preact";
 import { useContext, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { type Failure, refresh, SessionContext } from "../api";
+import { type Failure, refresh, type Rights, RightsContext, SessionContext } from "../api";
 import { Problem } from "./layout";
 
 export type Values = Record<string, string>;
@@ -131,16 +131,24 @@ export function Dialog(props: {
   );
 }
 
-/** A button that opens a form. A read-only console has none. */
+/** A button that opens a form. A read-only console has none, nor has a user who lacks the right that it needs. */
 export function Action({
   label,
   title = label,
   submit = label,
   primary,
+  needs,
   ...form
-}: Omit<FormProps, "submit"> & { label: string; title?: string; submit?: string; primary?: boolean }) {
+}: Omit<FormProps, "submit"> & {
+  label: string;
+  title?: string;
+  submit?: string;
+  primary?: boolean;
+  needs?: keyof Rights;
+}) {
   const [open, setOpen] = useState(false);
-  if (useContext(SessionContext).readOnly) return null;
+  const rights = useContext(RightsContext);
+  if (useContext(SessionContext).readOnly || (needs && rights?.[needs] === false)) return null;
   return (
     <>
       <button class={primary ? "primary" : form.confirm ? "danger" : ""} onClick={() => setOpen(true)}>

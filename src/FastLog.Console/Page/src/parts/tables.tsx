@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { type Paged, useApi } from "../api";
 import { count } from "../format";
 import { here, type Query, route } from "../route";
-import { Loaded } from "./layout";
+import { Loaded, Missing } from "./layout";
 
 export type Column<T> = [title: string, cell: (row: T) => Children, kind?: "number" | "wrap" | "rest" | "actions"];
 
@@ -100,6 +100,7 @@ export function List<T>({
         />
         <div class="row">{tools}</div>
       </header>
+      <Missing title={`Some ${look.label} are not shown.`} reasons={answer.data?.missing ?? []} />
       <Loaded answer={answer}>
         {(paged) => (
           <PagedTable

@@ -17,14 +17,14 @@ export function Balancing() {
   if (!data) return null;
   const tools =
     data.state === "Off" ? (
-      <Action label="Turn on" title="Turn automatic balancing on" run={turn(true)}>
+      <Action needs="alterConfigs" label="Turn on" title="Turn automatic balancing on" run={turn(true)}>
         <p>
           The controller will fill new brokers, replace brokers that are gone, relieve full disks and even out the
           leaders' traffic. Its copies are throttled.
         </p>
       </Action>
     ) : (
-      <Action label="Turn off" title="Turn automatic balancing off" run={turn(false)}>
+      <Action needs="alterConfigs" label="Turn off" title="Turn automatic balancing off" run={turn(false)}>
         <p>The partitions that it is still moving go back to their old replicas. Other reassignments go on.</p>
       </Action>
     );
@@ -43,7 +43,7 @@ export function Cordon({ id, cordoned }: { id: number; cordoned: boolean }) {
     return `Broker ${id} is ${cordoned ? "no longer " : ""}cordoned.`;
   };
   return (
-    <Action label={cordoned ? "Uncordon" : "Cordon"} run={run}>
+    <Action needs="alterConfigs" label={cordoned ? "Uncordon" : "Cordon"} run={run}>
       <p>
         {cordoned
           ? `Broker ${id} can get new replicas again.`

@@ -63,6 +63,8 @@ export const GroupState = ({ state }: { state: string }) => (
 const lagOf = ({ lag, missing }: GroupRow) =>
   count(lag) + (missing > 0 ? ` (without ${plural(missing, "partition")})` : "");
 
+const sorts = { "": "Most time behind first", lag: "Most records behind first", name: "By name" };
+
 export const Groups = () => (
   <>
     <Heading title="Groups" about="Time behind is the age of the oldest record that a group has not read." />
@@ -70,13 +72,7 @@ export const Groups = () => (
       label="groups"
       path="groups"
       query={{ sort: route().query.sort ?? "behind" }}
-      tools={
-        <Filter
-          name="sort"
-          label="Sort"
-          options={{ "": "Most time behind first", lag: "Most records behind first", name: "By name" }}
-        />
-      }
+      tools={<Filter name="sort" label="Sort" options={sorts} />}
       periodMs={10_000}
       empty={
         <>
@@ -106,9 +102,9 @@ export const Groups = () => (
 );
 
 export function Group({ id }: { id: string }) {
-  const { page } = route().query;
-  const answer = usePolled<GroupDetails>(`${page}`, async (signal, last) => {
-    const state = await get<GroupDetails>("group", { id, page, afterMs: last?.history.at(-1)?.atMs }, signal);
+  const { page, sort = "behind" } = route().query;
+  const answer = usePolled<GroupDetails>(`${page} ${sort}`, async (signal, last) => {
+    const state = await get<GroupDetails>("group", { id, page, sort, afterMs: last?.history.at(-1)?.atMs }, signal);
     return { ...state, history: lastHour([...(last?.history ?? []), ...state.history]) };
   });
   const group = answer.data?.group;
@@ -264,6 +260,10 @@ function Lag({ group, partitions, history, queue }: GroupDetails) {
         </div>
       )}
       <section class="card">
+        <header>
+          <h2>Partitions</h2>
+          <Filter name="sort" label="Sort" options={sorts} />
+        </header>
         <PagedTable
           label="Lag by partition"
           paged={partitions}

@@ -1,4 +1,4 @@
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { apiUrl, send, useApi } from "../api";
 import { count, plural, time } from "../format";
 import { Action } from "../parts/forms";
@@ -6,17 +6,33 @@ import { Badge, Loaded, Missing, Problem, Stat } from "../parts/layout";
 import { Table } from "../parts/tables";
 import { here, link, route } from "../route";
 import { rescan, type ShownRecord, useScan } from "../scan";
-import { Excerpt, RecordDialog } from "./record";
+import { Excerpt, idOf, linkToRecord, OpenRecord, openRecord } from "./record";
 
 export type Queue = Record<"inFlight" | "deadLettersWaiting" | "accepted" | "redelivered" | "archived", number>;
 type Outcome = { partition: number; offset: number; error: string | null };
 
-const prefix = "fastlog.dead.letter.";
+type Settings = { topic: string | null; kafkaFormat: boolean };
 
-const headerOf = (letter: ShownRecord, name: string) =>
-  letter.headers.findLast(({ key }) => key.text === prefix + name)?.value?.text ?? "–";
+/** The most that one request sends again. */
+const lettersMax = 500;
+const sentMax = 5000;
 
-const keyOf = ({ partition, offset }: { partition: number; offset: number }) => `${partition}/${offset}`;
+// The letters stay in their topic, so the browser notes for all its tabs which ones were sent again.
+const readSent = () => new Set<string>(JSON.parse(localStorage.sentLetters ?? "[]"));
+
+function useSent() {
+  const [sent, setSent] = useState(readSent);
+  useEffect(() => {
+    const read = () => setSent(readSent());
+    addEventListener("storage", read);
+    return () => removeEventListener("storage", read);
+  }, []);
+  function note(keys: string[]) {
+    localStorage.sentLetters = JSON.stringify([...readSent(), ...keys].slice(-sentMax));
+    setSent(readSent());
+  }
+  return [sent, note] as const;
+}
 
 export const QueueFigures = (queue: Queue) => (
   <div class="stats">
@@ -33,12 +49,12 @@ export const QueueFigures = (queue: Queue) => (
 );
 
 export function DeadLetters({ id }: { id: string }) {
-  const answer = useApi<{ topic: string | null }>("group/dead-letters", { id }, 0);
+  const answer = useApi<Settings>("group/dead-letters", { id }, 0);
   return (
     <Loaded answer={answer}>
-      {({ topic }) =>
+      {({ topic, kafkaFormat }) =>
         topic ? (
-          <Letters id={id} topic={topic} />
+          <Letters id={id} topic={topic} kafkaFormat={kafkaFormat} />
         ) : (
           <p class="card empty">
             <span>
@@ -52,21 +68,28 @@ export function DeadLetters({ id }: { id: string }) {
   );
 }
 
-function Letters({ id, topic }: { id: string; topic: string }) {
+function Letters({ id, topic, kafkaFormat }: { id: string; topic: string; kafkaFormat: boolean }) {
   const path = `topics/${encodeURIComponent(topic)}/records`;
-  const ofGroup = { from: "newest", in: "header", field: `${prefix}group`, search: id };
-  const [scan, stop] = useScan(apiUrl(path, { ...ofGroup, cursor: route().query.cursor }), false);
-  const [opened, open] = useState<ShownRecord | null>(null);
-  const [sent, setSent] = useState<string[]>([]);
+  const prefix = kafkaFormat ? "__dlq.errors." : "fastlog.dead.letter.";
+  const headerOf = (letter: ShownRecord, name: string) =>
+    letter.headers.findLast(({ key }) => key.text === prefix + name)?.value?.text ?? "–";
+  const ofGroup = { from: "oldest", in: "header", field: `${prefix}group`, search: id };
+  const { cursor, record: opened } = route().query;
+  const [scan, stop] = useScan(apiUrl(path, { ...ofGroup, limit: lettersMax, cursor }), false);
+  const rows = scan.records.toSorted((a, b) => a.timestampMs - b.timestampMs || a.offset - b.offset);
+  const [sent, noteSent] = useSent();
+  // A topic that is created again has the same offsets, but other times.
+  const keyOf = (letter: ShownRecord) => `${topic} ${idOf(letter)} ${letter.timestampMs}`;
   const running = scan.state !== "done";
-  const unsent = scan.records.filter((letter) => !sent.includes(keyOf(letter)));
+  const unsent = kafkaFormat ? [] : rows.filter((letter) => !sent.has(keyOf(letter)));
+  const isWhole = !running && !cursor && !scan.next && !scan.failure && !scan.missing?.length;
 
   function sendAgain(label: string, letters: ShownRecord[]) {
     async function run() {
-      const oldestFirst = letters.toReversed().map(({ partition, offset }) => ({ partition, offset }));
-      const outcomes = await send<Outcome[]>("POST", "group/dead-letters", oldestFirst, { id, shownTopic: topic });
-      const done = outcomes.filter(({ error }) => !error);
-      setSent((before) => [...before, ...done.map(keyOf)]);
+      const places = letters.map(({ partition, offset }) => ({ partition, offset }));
+      const outcomes = await send<Outcome[]>("POST", "group/dead-letters", places, { id, shownTopic: topic });
+      const done = letters.slice(0, outcomes.filter(({ error }) => !error).length);
+      noteSent(done.map(keyOf));
       const summary = `Sent ${plural(done.length, "record")} again.`;
       if (done.length < letters.length) throw new Error(`${summary} The next one failed: ${outcomes.at(-1)!.error}`);
       return summary;
@@ -84,14 +107,15 @@ function Letters({ id, topic }: { id: string; topic: string }) {
     <section class="card">
       <header>
         <span class="muted">
-          {plural(scan.records.length, "dead letter")} in{" "}
-          <a href={link("topics", { id: topic, ...ofGroup })}>{topic}</a>, the newest first
+          {isWhole ? "" : "At least "}
+          {plural(rows.length, "dead letter")} in <a href={link("topics", { id: topic, ...ofGroup })}>{topic}</a>, the
+          oldest first
         </span>
         <div class="row">
           {running && <button onClick={() => stop()}>Stop</button>}
           {!running && scan.next && (
             <a class="button" href={here({ cursor: scan.next })}>
-              Older
+              Newer
             </a>
           )}
           {!running && unsent.length > 0 && sendAgain("Send these again", unsent)}
@@ -99,16 +123,21 @@ function Letters({ id, topic }: { id: string; topic: string }) {
       </header>
       <Problem error={scan.failure} retry={rescan} />
       <Missing title="Dead letters of some partitions are not shown." reasons={scan.missing ?? []} />
+      {kafkaFormat && (
+        <p class="notice">
+          Dead letters in Kafka's format are not whole records. To send one again, open the record that it came from.
+        </p>
+      )}
       <Table
         label="Dead letters"
-        rows={scan.records}
-        keyOf={keyOf}
+        rows={rows}
+        keyOf={idOf}
         empty={running ? "Reading…" : !scan.failure && "No dead letters here."}
         columns={[
           [
             "Given up",
             (letter) => (
-              <button class="opens" onClick={() => open(letter)}>
+              <button class="opens" onClick={() => openRecord(letter)}>
                 {time(letter.timestampMs)}
               </button>
             ),
@@ -118,18 +147,35 @@ function Letters({ id, topic }: { id: string; topic: string }) {
             (letter) =>
               `${headerOf(letter, "topic")}-${headerOf(letter, "partition")} at ${headerOf(letter, "offset")}`,
           ],
-          ["Reason", (letter) => <Badge tone="warn">{headerOf(letter, "reason")}</Badge>],
+          [
+            "Reason",
+            (letter) =>
+              kafkaFormat ? headerOf(letter, "message") : <Badge tone="warn">{headerOf(letter, "reason")}</Badge>,
+          ],
           ["Deliveries", (letter) => headerOf(letter, "delivery.count"), "number"],
           ["Value", (letter) => <Excerpt data={letter.value} length={200} />, "rest"],
           [
             "Actions",
             (letter) =>
-              unsent.includes(letter) ? sendAgain("Send again", [letter]) : <Badge tone="good">Sent again</Badge>,
+              kafkaFormat ? (
+                <a
+                  href={linkToRecord(headerOf(letter, "topic"), {
+                    partition: +headerOf(letter, "partition"),
+                    offset: +headerOf(letter, "offset"),
+                  })}
+                >
+                  Open original
+                </a>
+              ) : !sent.has(keyOf(letter)) ? (
+                sendAgain("Send again", [letter])
+              ) : (
+                <Badge tone="good">Sent again</Badge>
+              ),
             "actions",
           ],
         ]}
       />
-      {opened && <RecordDialog topic={topic} path={path} record={opened} onClose={() => open(null)} />}
+      {opened && <OpenRecord key={opened} id={opened} topic={topic} path={path} rows={rows} />}
     </section>
   );
 }

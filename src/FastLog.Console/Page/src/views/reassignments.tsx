@@ -1,10 +1,10 @@
-import { type Paged, send, useApi } from "../api";
+import { type Paged, refresh, send, useApi } from "../api";
 import { bytes, count, duration, plural, sum } from "../format";
 import { Action, Field, type Values } from "../parts/forms";
 import { Badge, Card, Heading, Loaded, Replicas } from "../parts/layout";
 import { type Column, LongTable, PagedTable } from "../parts/tables";
 import { go, link, route } from "../route";
-import { Balancing } from "./balancing";
+import { Balancing, Cordon } from "./balancing";
 
 type Move = {
   topic: string;
@@ -20,7 +20,14 @@ type Share = Record<
   "broker" | "replicas" | "newReplicas" | "leaders" | "newLeaders" | "sizeBytes" | "newSizeBytes",
   number
 >;
-type LastMove = { running: boolean; partitions: number; failed: number; copyBytes: number; error: string | null };
+type LastMove = {
+  running: boolean;
+  partitions: number;
+  failed: number;
+  copyBytes: number;
+  error: string | null;
+  cordoned: number | null;
+};
 type Forecast = { bytesPerSecond: number; leftMs: number };
 
 const change = (before: string, after: string) =>
@@ -53,10 +60,10 @@ export const Reassignments = () => (
       title="Reassignments"
       about="Move replicas and leaders between brokers. You see the plan before anything moves."
     >
-      <a class="button" href={link("reassignments", { plan: "leaders" })}>
+      <a class="button" href={link("reassignments", { plan: "leaders" })} onClick={refresh}>
         Plan preferred leaders
       </a>
-      <a class="button" href={link("reassignments", { plan: "balance" })}>
+      <a class="button" href={link("reassignments", { plan: "balance" })} onClick={refresh}>
         Plan a balance
       </a>
     </Heading>
@@ -71,8 +78,14 @@ function Preview() {
     <Loaded answer={answer}>
       {({ partitions, brokers }) => (
         <>
-          <Card title="Preview" tools={<Start partitions={partitions.filter((move) => !move.error)} />}>
-            <LongTable label="Planned moves" rows={partitions} columns={moveColumns} empty="Nothing needs to move." />
+          <Blocked partitions={partitions} />
+          <Card title="Preview" tools={<Start planned={partitions} />}>
+            <LongTable
+              label="Planned moves"
+              rows={partitions.toSorted((a, b) => +!a.error - +!b.error)}
+              columns={moveColumns}
+              empty="Nothing needs to move."
+            />
           </Card>
           <Card title="Brokers afterwards">
             <LongTable
@@ -92,14 +105,39 @@ function Preview() {
   );
 }
 
-function Start({ partitions }: { partitions: Move[] }) {
+function Blocked({ partitions }: { partitions: Move[] }) {
+  const blocked = partitions.filter((move) => move.error);
+  const { plan, broker } = route().query;
+  if (!blocked.length) return null;
+  return (
+    <p class="notice warn">
+      {count(blocked.length)} of {plural(partitions.length, "partition")} cannot move
+      {plan === "drain" && `, so broker ${broker} will not be empty`}.
+    </p>
+  );
+}
+
+function StillCordoned({ id }: { id: number }) {
+  const { data } = useApi<{ broker: { cordoned: boolean } }>(`brokers/${id}`);
+  if (!data?.broker.cordoned) return null;
+  return (
+    <div class="notice">
+      <p>Broker {id} is still cordoned, so it gets no new replicas.</p>
+      <Cordon id={id} cordoned />
+    </div>
+  );
+}
+
+function Start({ planned }: { planned: Move[] }) {
+  const partitions = planned.filter((move) => !move.error);
   if (!partitions.length) return null;
   const summary = `${plural(partitions.length, "partition")}, ${bytes(sum(partitions, (move) => Math.max(0, move.copyBytes)))} to copy`;
   const shrinking = partitions.find((move) => move.newReplicas.length < move.replicas.length);
   const { plan, broker } = route().query;
   async function run({ throttle }: Values) {
     await send("POST", "reassignments", {
-      partitions,
+      // Those that cannot move go along, so that the result counts them.
+      partitions: planned,
       throttleBytesPerSecond: throttle ? Math.ceil(+throttle * 2 ** 20) : null,
       drains: plan === "drain" ? Number(broker) : null,
       undoes: plan === "undo",
@@ -109,9 +147,12 @@ function Start({ partitions }: { partitions: Move[] }) {
   return (
     <div class="row">
       <span class="muted">{summary}</span>
-      <Action primary label="Start" title="Start the reassignment" confirm={shrinking?.topic} run={run}>
+      <Action primary needs="alter" label="Start" title="Start the reassignment" confirm={shrinking?.topic} run={run}>
         <p>{summary}. The moves go on when you close this page.</p>
-        {plan === "drain" && <p>Broker {broker} will be cordoned, so that it gets no new replicas.</p>}
+        <Blocked partitions={planned} />
+        {plan === "drain" && !planned.some((move) => move.newReplicas.includes(Number(broker))) && (
+          <p>Broker {broker} will be cordoned, so that it gets no new replicas.</p>
+        )}
         {shrinking && (
           <p class="notice warn">
             {shrinking.topic}-{shrinking.partition} will have fewer replicas.
@@ -158,6 +199,7 @@ function Progress() {
               )}
             </div>
           )}
+          {last && !last.running && last.cordoned !== null && <StillCordoned id={last.cordoned} />}
           <Card
             title="Moving now"
             tools={
@@ -176,7 +218,7 @@ function Progress() {
                       ? `${bytes(forecast.bytesPerSecond)}/s, about ${duration(forecast.leftMs)} to go`
                       : "no progress seen lately"}
                   </span>
-                  <Action label="Cancel moves" run={cancel}>
+                  <Action needs="alter" label="Cancel moves" run={cancel}>
                     <p>All partitions that are still moving go back to their old replicas.</p>
                   </Action>
                 </div>

@@ -1,12 +1,12 @@
 import { useRef, useState } from "preact/hooks";
-import { apiUrl } from "../api";
+import { apiUrl, stream, usePolled } from "../api";
 import { bytes, hexDump, prettyJson, spacedHex, time } from "../format";
 import { Dialog } from "../parts/forms";
 import { Json } from "../parts/json";
-import { Badge } from "../parts/layout";
+import { Badge, Problem } from "../parts/layout";
 import { LongTable } from "../parts/tables";
-import { link } from "../route";
-import type { Data, ShownRecord } from "../scan";
+import { here, link, route } from "../route";
+import type { Data, ShownRecord, Step } from "../scan";
 import { Resend } from "./resend";
 import { schemaTypes } from "./schemas";
 
@@ -87,17 +87,55 @@ function Part({ title, data, url }: { title: string; data: Data | null; url: str
   );
 }
 
-export function RecordDialog({
-  topic,
-  path,
-  record,
-  onClose,
-}: {
-  topic: string;
-  path: string;
-  record: ShownRecord;
-  onClose: () => void;
-}) {
+type Place = { partition: number; offset: number };
+
+export const idOf = ({ partition, offset }: Place) => `${partition}.${offset}`;
+
+/** The open record is part of the address. */
+export const openRecord = (record?: Place) => location.replace(here({ record: record && idOf(record) }));
+
+export const linkToRecord = (topic: string, place: Place, committed?: string) =>
+  link("topics", {
+    id: topic,
+    from: "offset",
+    at: place.offset,
+    partition: place.partition,
+    limit: 1,
+    committed,
+    record: idOf(place),
+  });
+
+export const noRecord = (topic: string, { partition, offset }: Place) =>
+  `${topic}-${partition} has no record at offset ${offset}. It was deleted or compacted away, or is not committed.`;
+
+type Shown = { topic: string; path: string };
+
+/** Shows the record that the address names, even if it has since left the rows. */
+export function OpenRecord({ topic, path, rows, id }: Shown & { rows: ShownRecord[]; id: string }) {
+  const [partition, offset] = id.split(".").map(Number);
+  const isIt = (record: ShownRecord) => idOf(record) === id;
+  async function read(signal: AbortSignal) {
+    const query = { from: "offset", at: offset, partition, limit: 1, committed: route().query.committed };
+    const found: ShownRecord[] = [];
+    const reasons: string[] = [];
+    for await (const step of stream<Step>(apiUrl(path, query), signal)) {
+      if (step.error) throw new Error(step.error);
+      found.push(...step.records.filter(isIt));
+      reasons.push(...(step.missing ?? []));
+    }
+    if (!found.length) throw new Error(reasons[0] ?? noRecord(topic, { partition, offset }));
+    return found[0];
+  }
+  const { data, error } = usePolled<ShownRecord>(
+    id,
+    async (signal, last) => last ?? rows.find(isIt) ?? read(signal),
+    0,
+  );
+  return data ? <RecordDialog topic={topic} path={path} record={data} /> : <Problem error={error} />;
+}
+
+function RecordDialog({ topic, path, record }: Shown & { record: ShownRecord }) {
+  const onClose = () => openRecord();
   const { partition, offset, headers, headersCount } = record;
   const url = apiUrl(`${path}/${partition}/${offset}`);
   return (
@@ -124,11 +162,7 @@ export function RecordDialog({
           {headersCount > headers.length && <small>{headersCount - headers.length} more headers are not shown.</small>}
           <div class="row end">
             <Resend topic={topic} path={`${path}/${partition}/${offset}`} record={record} onSent={onClose} />
-            <a
-              class="button"
-              onClick={close}
-              href={link("topics", { id: topic, from: "offset", at: offset, partition, limit: 1 })}
-            >
+            <a class="button" href={linkToRecord(topic, record, route().query.committed)}>
               Link to this record
             </a>
             <button onClick={close}>Close</button>

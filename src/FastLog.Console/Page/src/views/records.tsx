@@ -1,14 +1,20 @@
 import { useContext, useState } from "preact/hooks";
-import { apiUrl, send, SessionContext } from "../api";
-import { count, optionalNumber, pairs, plural, time } from "../format";
+import { apiUrl, type Paged, send, SessionContext, useApi } from "../api";
+import { count, optionalNumber, pairList, plural, time } from "../format";
 import { Action, Check, Dialog, Field, type Values, valuesOf } from "../parts/forms";
 import { Badge, Missing, Problem } from "../parts/layout";
 import { Table } from "../parts/tables";
 import { go, here, type Query, route } from "../route";
 import { rescan, type ShownRecord, useScan } from "../scan";
-import { Excerpt, RecordDialog } from "./record";
+import { Excerpt, idOf, noRecord, OpenRecord, openRecord } from "./record";
 
 const pageSize = 50;
+
+// Times are shown to the second, so Until includes its whole second. The API's `until` is the first time left out.
+const secondMs = 1000;
+
+/** Whether the address is a link to one record. */
+const isOfOne = ({ from, partition, limit }: Query) => from === "offset" && partition != null && limit === "1";
 
 function download(name: string, records: ShownRecord[]) {
   const href = URL.createObjectURL(new Blob([JSON.stringify(records, null, 2)], { type: "application/json" }));
@@ -18,7 +24,8 @@ function download(name: string, records: ShownRecord[]) {
 
 function Download({ topic, path, query, rows }: { topic: string; path: string; query: Query; rows: ShownRecord[] }) {
   const [open, setOpen] = useState(false);
-  const all = (format: string) => apiUrl(`${path}/export`, { ...query, cursor: null, limit: null, format });
+  const all = (format: string) =>
+    apiUrl(`${path}/export`, { ...query, cursor: null, limit: isOfOne(query) ? 1 : null, format });
   return (
     <>
       <button onClick={() => setOpen(true)}>Download</button>
@@ -28,10 +35,15 @@ function Download({ topic, path, query, rows }: { topic: string; path: string; q
             <div class="stack">
               {query.from !== "tail" && (
                 <>
-                  <p>All records that match the filter, uncut, from the oldest on and at most 100,000.</p>
+                  <p>
+                    {isOfOne(query)
+                      ? "This record, uncut."
+                      : "All records that match the filter, uncut, from the oldest on and at most 100,000."}
+                  </p>
                   <p class="muted">
                     <code>fastlog produce TOPIC --json --file FILE</code> imports JSON lines unchanged. CSV is for
-                    spreadsheets.
+                    spreadsheets: it has an apostrophe before each =, +, - or @ that could begin a formula, also inside
+                    a value. For exact values, choose JSON lines.
                   </p>
                   <div class="row">
                     <a class="button" href={all("jsonl")} download onClick={close}>
@@ -59,7 +71,7 @@ function Download({ topic, path, query, rows }: { topic: string; path: string; q
 }
 
 export function Records({ topic, path, isCopy }: { topic: string; path: string; isCopy: boolean }) {
-  const { id: _id, tab: _tab, ...given } = route().query;
+  const { id: _id, tab: _tab, record: opened, ...given } = route().query;
   const query: typeof given = { from: "newest", ...given };
   const searches = query.search || query.field;
   const filters = searches || query.since || query.until || query.from === "time";
@@ -67,15 +79,17 @@ export function Records({ topic, path, isCopy }: { topic: string; path: string; 
   const isTail = query.from === "tail";
   const goesBack = query.from === "newest";
   const [scan, stop] = useScan(url, isTail);
-  const [opened, open] = useState<ShownRecord | null>(null);
-  const rows = scan.records.toSorted(
-    (a, b) => (query.partition ? 0 : a.timestampMs - b.timestampMs) || a.offset - b.offset,
-  );
+  const only = isOfOne(query) ? { partition: +query.partition!, offset: +query.at! } : undefined;
+  // Reading from an offset that is gone gives the next record.
+  const rows = scan.records
+    .filter((record) => !only || record.offset === only.offset)
+    .toSorted((a, b) => (query.partition ? 0 : a.timestampMs - b.timestampMs) || a.offset - b.offset);
   if (isTail || goesBack) rows.reverse();
   const running = scan.state !== "done";
   return (
     <>
-      <RecordFilter topic={topic} />
+      <RecordFilter topic={topic} shown={url} />
+      {opened && <OpenRecord key={opened} id={opened} topic={topic} path={path} rows={rows} />}
       <section class="card">
         <header>
           <div class="row muted">
@@ -92,8 +106,8 @@ export function Records({ topic, path, isCopy }: { topic: string; path: string; 
           <div class="row">
             {running && <button onClick={() => stop()}>Stop</button>}
             {rows.length > 0 && <Download topic={topic} path={path} query={query} rows={rows} />}
-            {!running && scan.next && (
-              <a class="button" href={here({ cursor: scan.next })}>
+            {!running && !only && scan.next && (
+              <a class="button" href={here({ cursor: scan.next, record: null })}>
                 {searches || (filters && rows.length < pageSize) ? "Continue search" : goesBack ? "Older" : "Newer"}
               </a>
             )}
@@ -104,22 +118,24 @@ export function Records({ topic, path, isCopy }: { topic: string; path: string; 
         <Table
           label="Records"
           rows={rows}
-          keyOf={(record) => `${record.partition}/${record.offset}`}
+          keyOf={idOf}
           empty={
             running
               ? isTail
                 ? "Waiting for new records…"
                 : "Reading…"
               : !scan.failure &&
-                (searches
-                  ? "No record matches. Change the search, or widen the range."
-                  : `No records here. Widen the range${isCopy ? "" : ", or produce one"}.`)
+                (only
+                  ? noRecord(topic, only)
+                  : searches
+                    ? "No record matches. Change the search, or widen the range."
+                    : `No records here. Widen the range${isCopy ? "" : ", or produce one"}.`)
           }
           columns={[
             [
               "Offset",
               (record) => (
-                <button class="opens" onClick={() => open(record)}>
+                <button class="opens" onClick={() => openRecord(record)}>
                   {record.offset}
                 </button>
               ),
@@ -131,12 +147,11 @@ export function Records({ topic, path, isCopy }: { topic: string; path: string; 
           ]}
         />
       </section>
-      {opened && <RecordDialog topic={topic} path={path} record={opened} onClose={() => open(null)} />}
     </>
   );
 }
 
-function RecordFilter({ topic }: { topic: string }) {
+function RecordFilter({ topic, shown }: { topic: string; shown: string }) {
   function onSubmit(event: Event) {
     event.preventDefault();
     const { since, until, matchCase, ...values } = valuesOf(event.target as HTMLFormElement);
@@ -145,14 +160,14 @@ function RecordFilter({ topic }: { topic: string }) {
       id: topic,
       ...values,
       since: since && Date.parse(since),
-      until: until && Date.parse(until),
+      until: until && Date.parse(until) + secondMs,
       ignoreCase: (values.search || values.field) && !matchCase,
     });
     if (location.hash === before) rescan();
   }
   return (
     <form class="stack tight" onSubmit={onSubmit}>
-      <FilterFields key={location.hash} />
+      <FilterFields key={shown} />
     </form>
   );
 }
@@ -163,7 +178,7 @@ function FilterFields() {
   const since = query.from === "time" ? query.at : query.since;
   const [from, setFrom] = useState(query.from === "time" ? "oldest" : (query.from ?? "newest"));
   const [field, setField] = useState(query.field);
-  const local = (ms?: string) => ms && time(+ms).replace(" ", "T");
+  const local = (ms?: string, shiftMs = 0) => ms && time(+ms + shiftMs).replace(" ", "T");
   return (
     <>
       <div class="filters">
@@ -188,7 +203,7 @@ function FilterFields() {
         {from !== "tail" && (
           <>
             <Field label="From" name="since" type="datetime-local" step={1} initial={local(since)} />
-            <Field label="Until" name="until" type="datetime-local" step={1} initial={local(query.until)} />
+            <Field label="Until" name="until" type="datetime-local" step={1} initial={local(query.until, -1)} />
             <Check label="Stop at the first newer record" name="stopEarly" initial={query.stopEarly === "true"} />
           </>
         )}
@@ -219,13 +234,24 @@ function FilterFields() {
   );
 }
 
+function SchemaHints({ topic }: { topic: string }) {
+  const { data } = useApi<Paged<{ subject: string }>>("subjects", { search: `${topic}-`, size: 500 }, 0);
+  const parts = ["key", "value"].filter((part) => data?.items.some(({ subject }) => subject === `${topic}-${part}`));
+  return parts.map((part) => (
+    <p class="notice warn">
+      This topic's {part}s have a schema. Choose “Encode {part} by its schema”, or its consumers cannot decode the
+      record.
+    </p>
+  ));
+}
+
 export function Produce({ topic, path }: { topic: string; path: string }) {
   const { schemas } = useContext(SessionContext);
   async function run({ key, value, headers, partition, hex, tombstone, keySubject, valueSubject }: Values) {
     const stored = await send<{ partition: number; offset: number }>("POST", path, {
       key: key || null,
       value: tombstone ? null : value,
-      headers: pairs(headers),
+      headerList: pairList(headers),
       partition: optionalNumber(partition),
       hex: !!hex,
       keySubject: keySubject && `${topic}-key`,
@@ -242,6 +268,7 @@ export function Produce({ topic, path }: { topic: string; path: string }) {
       </div>
       <Field label="Value" name="value" rows={5} />
       <Field label="Headers" name="headers" rows={2} hint="One name=value on each line." />
+      {schemas && <SchemaHints topic={topic} />}
       <div class="pair">
         <Check name="hex" label="Key and value are hex" />
         <Check name="tombstone" label="Tombstone (null value)" />

@@ -1,6 +1,6 @@
 import { send } from "../api";
-import { optionalNumber, pairs, spacedHex } from "../format";
-import { Action, Field, type Values } from "../parts/forms";
+import { optionalNumber, pairList, spacedHex } from "../format";
+import { Action, Check, Field, type Values } from "../parts/forms";
 import { type Data, rescan, type ShownRecord } from "../scan";
 
 const hints = {
@@ -20,7 +20,7 @@ function draftOf(data: Data | null): { text: string; encoding: keyof typeof hint
 function linesOf({ headers, headersCount }: ShownRecord) {
   const isPlain = (data: Data | null) => data?.text != null && !data.cut && !/^\s|\s$|[\r\n]/.test(data.text);
   const fits =
-    new Set(headers.map(({ key }) => key.text)).size === headersCount &&
+    headers.length === headersCount &&
     headers.every(({ key, value }) => isPlain(key) && isPlain(value) && /^[^=]+$/.test(key.text!));
   return fits ? headers.map(({ key, value }) => `${key.text}=${value!.text}`).join("\n") : null;
 }
@@ -28,9 +28,19 @@ function linesOf({ headers, headersCount }: ShownRecord) {
 // Browsers change the line endings in a text area, which is no edit.
 const isSame = (a: string, b: string) => a.replace(/\r\n?/g, "\n") === b.replace(/\r\n?/g, "\n");
 
+/** Gives the lines of an edit the endings that they had in the original. */
+function withEndingsOf(original: string, edited: string) {
+  const ending = /\r\n?|\n/g;
+  const [before, after, endings] = [original.split(ending), edited.split(ending), original.match(ending) ?? []];
+  const firstEdit = after.findIndex((line, at) => line !== before[at]);
+  const endingOf = (at: number) =>
+    endings[firstEdit < 0 || at < firstEdit ? at : at + before.length - after.length] ?? endings[0] ?? "\n";
+  return after.reduce((text, line, at) => text + endingOf(at - 1) + line);
+}
+
 function editOf(data: Data | null, text: string) {
   const draft = draftOf(data);
-  return !draft || isSame(draft.text, text) ? null : { ...draft, text };
+  return !draft || isSame(draft.text, text) ? null : { ...draft, text: withEndingsOf(draft.text, text) };
 }
 
 function PartField({ label, data, rows }: { label: string; data: Data | null; rows: number }) {
@@ -44,7 +54,7 @@ function PartField({ label, data, rows }: { label: string; data: Data | null; ro
       rows={rows}
       initial={draft.text}
       hint={hints[draft.encoding]}
-      placeholder={data ? "empty" : "null"}
+      placeholder={!data || (name === "key" && draft.text) ? "null" : "empty"}
     />
   );
 }
@@ -52,12 +62,14 @@ function PartField({ label, data, rows }: { label: string; data: Data | null; ro
 export function Resend(props: { topic: string; path: string; record: ShownRecord; onSent: () => void }) {
   const { record } = props;
   const lines = linesOf(record);
-  async function run({ topic, partition, key, value, headers }: Values) {
+  async function run({ topic, partition, key, value, headers, nullKey, tombstone }: Values) {
+    const keyEdit = editOf(record.key, key);
     const edits = {
       partition: optionalNumber(partition),
-      key: editOf(record.key, key),
-      value: editOf(record.value, value),
-      headers: lines == null || isSame(lines, headers) ? null : pairs(headers),
+      // A cleared key is no key, as in Produce.
+      key: nullKey || keyEdit?.text === "" ? { text: null } : keyEdit,
+      value: tombstone ? { text: null } : editOf(record.value, value),
+      headerList: lines == null || isSame(lines, headers) ? null : pairList(headers),
     };
     const stored = await send<{ partition: number; offset: number }>("POST", `${props.path}/resend`, edits, {
       to: topic,
@@ -80,6 +92,10 @@ export function Resend(props: { topic: string; path: string; record: ShownRecord
       ) : (
         <Field label="Headers" name="headers" rows={2} initial={lines} hint="One name=value on each line." />
       )}
+      <div class="pair">
+        {record.key && <Check name="nullKey" label="No key (null)" />}
+        {record.value && <Check name="tombstone" label="Tombstone (null value)" />}
+      </div>
     </Action>
   );
 }

@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { send, useApi } from "../api";
+import { refresh, send, useApi } from "../api";
 import { count, plural, sum, time } from "../format";
 import { Action, Field, valuesOf } from "../parts/forms";
 import { Card, Loaded } from "../parts/layout";
@@ -26,7 +26,9 @@ export function Reset({ id, topics }: { id: string; topics: string[] }) {
   function onSubmit(event: Event) {
     event.preventDefault();
     const { since, ...values } = valuesOf(event.target as HTMLFormElement);
+    const before = location.hash;
     location.assign(here({ ...values, at: since ? Date.parse(since) : values.at }));
+    if (location.hash === before) refresh();
   }
   return (
     <>
@@ -84,7 +86,7 @@ function Preview({ id }: { id: string }) {
           <>
             {membersCount > 0 && (
               <p class="notice warn">
-                The group has {plural(membersCount, "member")}. Stop its consumers, then reload this page.
+                The group has {plural(membersCount, "member")}. Stop its consumers, then choose Preview again.
               </p>
             )}
             {utc && <p class="muted">Each new offset is that of the first record at or after {utc}.</p>}

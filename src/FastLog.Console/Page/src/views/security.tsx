@@ -25,6 +25,8 @@ export const Security = () => (
 
 const setPassword = (login: Values) => send("PUT", "users", login).then(() => `Set the password of ${login.user}.`);
 
+const addUser = (login: Values) => send("POST", "users", login).then(() => `Added ${login.user}.`);
+
 const NewPassword = () => (
   <Field label="Password" name="password" type="password" autocomplete="new-password" required />
 );
@@ -36,8 +38,8 @@ const Users = () => (
     keyOf={(user) => user.name}
     empty="No SCRAM users yet. Add one to let a client log in with a password."
     tools={
-      <Action primary label="Add user" run={setPassword}>
-        <Field label="Name" name="user" required hint="A user who exists already gets the new password." />
+      <Action primary label="Add user" needs="alter" run={addUser}>
+        <Field label="Name" name="user" required />
         <NewPassword />
       </Action>
     }
@@ -50,6 +52,7 @@ const Users = () => (
           <>
             <Action
               label="Set password"
+              needs="alter"
               title={`New password for ${name}`}
               run={({ password }) => setPassword({ user: name, password })}
             >
@@ -57,6 +60,7 @@ const Users = () => (
             </Action>
             <Action
               label="Delete"
+              needs="alter"
               title={`Delete ${name}`}
               confirm={name}
               run={() => send("DELETE", "users", undefined, { name }).then(() => `Deleted ${name}.`)}
@@ -72,7 +76,7 @@ const Users = () => (
 );
 
 const AddAcl = () => (
-  <Action primary label="Add ACL" run={(acl) => send("POST", "acls", acl).then(() => "Added the ACL.")}>
+  <Action primary label="Add ACL" needs="alter" run={(acl) => send("POST", "acls", acl).then(() => "Added the ACL.")}>
     <div class="pair">
       <Field label="Principal" name="principal" initial="User:" required />
       <Field label="Host" name="host" initial="*" required />
@@ -119,6 +123,7 @@ const Acls = () => (
         (acl) => (
           <Action
             label="Delete"
+            needs="alter"
             title="Delete the ACL"
             confirm={acl.principal}
             run={() => send("DELETE", "acls", undefined, acl).then(() => "Deleted the ACL.")}
@@ -153,7 +158,7 @@ const Quotas = () => (
     keyOf={(quota) => entityOf(quota) + quota.key}
     empty="No quotas. Set one to keep a client from crowding out others."
     tools={
-      <Action primary label="Set quota" run={setQuota}>
+      <Action primary label="Set quota" needs="alterConfigs" run={setQuota}>
         <p class="muted">Name a user, a client id, both, or an address. * sets the default for all.</p>
         <div class="pair">
           <Field label="User" name="user" />
@@ -175,6 +180,7 @@ const Quotas = () => (
         (quota) => (
           <Action
             label="Remove"
+            needs="alterConfigs"
             title="Remove the quota"
             run={() => send("PUT", "quotas", { ...quota, value: null }).then(() => "Removed the quota.")}
           >

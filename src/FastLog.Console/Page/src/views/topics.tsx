@@ -183,6 +183,24 @@ function CreateTopic() {
   );
 }
 
+function EmptyTopic({ id, run }: { id: string; run: () => Promise<string> }) {
+  const search = "cleanup.policy";
+  const { data } = useApi<Paged<{ name: string; value: string }>>("configs/topic", { name: id, search }, 0);
+  const policy = data?.items.find(({ name }) => name === search)?.value;
+  const named = { label: "Delete all records", title: `Delete all records of ${id}` };
+  return policy === undefined || policy.includes("delete") ? (
+    <Action {...named} confirm={id} run={run}>
+      <p>
+        All its records are deleted. The topic, its configuration and its groups' offsets stay. This cannot be undone.
+      </p>
+    </Action>
+  ) : (
+    <Action {...named} submit="Show the policy" run={() => go("topics", { id, tab: "configuration", search })}>
+      <p>Brokers delete records only from a topic whose cleanup.policy includes delete. This one has “{policy}”.</p>
+    </Action>
+  );
+}
+
 export function Topic({ id }: { id: string }) {
   const path = `topics/${encodeURIComponent(id)}`;
   const answer = useApi<TopicState>(path, { page: route().query.page });
@@ -227,12 +245,7 @@ export function Topic({ id }: { id: string }) {
         )}
         {topic && !topic.internal && !topic.mirror && (
           <>
-            <Action label="Delete all records" title={`Delete all records of ${id}`} confirm={id} run={empty}>
-              <p>
-                All its records are deleted. The topic, its configuration and its groups' offsets stay. This cannot be
-                undone.
-              </p>
-            </Action>
+            <EmptyTopic id={id} run={empty} />
             <Action label="Add partitions" run={grow}>
               <Field
                 label="Partitions in all"

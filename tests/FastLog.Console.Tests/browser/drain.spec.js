@@ -1,0 +1,55 @@
+import { expect } from "@playwright/test";
+import { finish, startCluster, stopAll } from "./brokers.js";
+import { test } from "./user.js";
+
+let nodes, first;
+
+const isCordoned = async () => (await first.api("GET", "brokers/3")).broker.cordoned;
+
+test.describe.configure({ mode: "serial" });
+test.beforeAll(async () => {
+  [first] = nodes = await startCluster("auto.leader.rebalance.enable=false", "broker.session.timeout.ms=30000");
+  await expect(async () =>
+    expect((await first.api("GET", "cluster")).brokers.filter((broker) => !broker.fenced)).toHaveLength(3),
+  ).toPass({ timeout: 60_000, intervals: [100] });
+});
+test.afterAll(stopAll);
+
+test("a cancelled drain says who cancelled it, and that its broker is still cordoned", async ({ page, user }) => {
+  await finish(first.client("topic", "create", "archive", "--replica-assignment", "3"));
+  await first.produce("archive", Array(120).fill({ value: "x".repeat(100_000) }));
+  await page.goto(`${first.url}#/reassignments?plan=drain&broker=3`);
+  await user.act("Start", { "Throttle in MiB/s": 0.01 });
+  await user.act("Cancel moves");
+  await user.sees("archive-0: you cancelled it");
+  await user.sees("Broker 3 is still cordoned");
+  await user.inspect("cancelled-drain");
+  await user.act("Uncordon");
+  await expect.poll(isCordoned).toBe(false);
+  await first.api("DELETE", "topics/archive");
+});
+
+test("a drain that leaves a replica says so, before and after", async ({ page, user }) => {
+  await finish(first.client("topic", "create", "narrow", "--replica-assignment", Array(12).fill(3).join()));
+  await finish(first.client("topic", "create", "wide", "--replica-assignment", "1:2:3"));
+  await page.goto(`${first.url}#/reassignments?plan=drain&broker=3`);
+  await user.sees("1 of 13 partitions cannot move, so broker 3 will not be empty");
+  await expect(user.rows("Planned moves").first()).toHaveText(/wide-0.*needs 3 brokers/);
+  await user.act("Start");
+  await expect(page.locator(".notice.warn")).toContainText(["moved 12 of 13 partitions. wide-0: needs 3 brokers"]);
+  expect(await isCordoned()).toBe(false);
+});
+
+test("with two nodes down, the groups of the third are listed", async ({ page, user }) => {
+  const ids = [..."abcdef"];
+  for (const id of ids)
+    await first.api("POST", `group/reset?id=${id}`, [{ topic: "wide", partition: 0, newOffset: 0 }]);
+  const states = await Promise.all(ids.map((id) => first.api("GET", `group?id=${id}`)));
+  const own = ids.filter((_, at) => states[at].coordinator === 1);
+  expect(own).not.toEqual([]);
+  nodes.slice(1).forEach(({ child }) => child.kill("SIGKILL"));
+  await Promise.all(nodes.slice(1).map(({ child }) => child.ended));
+  await page.goto(`${first.url}#/groups?sort=name`);
+  await user.sees("Broker 3 does not answer, so its groups are missing");
+  await expect(user.rows("groups").getByRole("link")).toHaveText(own);
+});
