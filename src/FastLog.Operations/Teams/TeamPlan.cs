@@ -44,6 +44,17 @@ internal sealed class TeamPlan
             PlanConfigs(ConfigResourceType.Broker, "", configs, present.BrokerConfigs!);
         }
 
+        // A topic's configs change in one request, so one that gains and loses some has no safe place here.
+        if (Steps.Exists(step => step.Changes.Any(change => change.Kind == "brokers")))
+        {
+            Problems.AddRange(
+                from change in removals.SelectMany(step => step.Changes)
+                where change.Action == TeamChange.Add
+                group change by change.Name into topic
+                select $"topic {topic.Key} would gain and lose configs while the brokers' defaults change: "
+                    + "apply the file without --prune configs first");
+        }
+
         Steps.AddRange(removals);
         PlanQuotas(present.Quotas);
 

@@ -101,6 +101,24 @@ public sealed class TeamFileTests
         Assert.Equal(["add gets", "change all", "remove loses"], changes.Select(one => $"{one.Action} {one.Name}"));
     }
 
+    [Theory]
+    [InlineData(1, true, 1)]
+    [InlineData(1, false, 0)]
+    [InlineData(5, true, 0)]
+    public void A_topic_may_not_gain_and_lose_configs_while_a_default_changes(int defaultMs, bool prunes, int problems)
+    {
+        var present = TeamFile.Parse("""
+            topics: [{ name: t, configs: { segment.ms: 9 } }]
+            brokerConfigs: { log.retention.ms: 5 }
+            """);
+        var wanted = TeamFile.Parse($$"""
+            topics: [{ name: t, configs: { retention.ms: 5 } }]
+            brokerConfigs: { log.retention.ms: {{defaultMs}} }
+            """);
+
+        Assert.Equal(problems, new TeamPlan(wanted, present, new(Configs: prunes)).Problems.Count);
+    }
+
     [Fact]
     public void Pruning_spares_other_teams_throttles_and_the_minimum_of_replicas()
     {
