@@ -62,7 +62,8 @@ public sealed class HelmTests(ITestOutputHelper output)
         string[] pieces =
         [
             .. Enumerable.Range(0, 0xA1).Select(code => $"{(char)code}"),
-            "\u2028", "\u2029", "\uFEFF", "\uFFFD", "\uFFFE", "\uFFFF", "é", "日本", "😀", "\r\n", "\n---\n", "\\u0041",
+            "\u2028", "\u2029", "\uFEFF", "\uFFFD", "\uFFFE", "\uFFFF", "é", "日本", "😀",
+            "\r\n", "\n---\n", "\\u0041",
             "\\n", "<no value>", "{{ .Release.Name }}", "${env:HOME}", " #", ": ", "1e6", "007", "off", "null",
         ];
         var random = TestSeed.Begin(output);
