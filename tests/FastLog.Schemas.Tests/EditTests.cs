@@ -6,6 +6,8 @@ namespace FastLog.Schemas.Tests;
 /// <summary>An edit of a record's JSON changes the edited fields, and no byte of the others.</summary>
 public sealed class EditTests
 {
+    private const string NaNWithPayload = "010000000000f8ff";
+
     private const string Twins = "[{'type':'record','name':'A','fields':[{'name':'n','type':['int','long']},"
         + "{'name':'t','type':'string'}]},{'type':'record','name':'B','fields':[{'name':'n','type':['int','long']},"
         + "{'name':'t','type':'string'}]}]";
@@ -16,11 +18,14 @@ public sealed class EditTests
         + "{'name':'e','type':['string',{'type':'enum','name':'E','symbols':['RED']}]},"
         + $"{{'name':'t','type':['long','double']}},{{'name':'twin','type':{Twins}}},"
         + "{'name':'list','type':{'type':'array','items':['int','long']}},"
-        + "{'name':'map','type':{'type':'map','values':['int','long']}}"));
+        + "{'name':'map','type':{'type':'map','values':['int','long']}},"
+        + "{'name':'real','type':'double'},{'name':'large','type':['double','long']}"));
 
     private static readonly ParsedSchema Proto = Sample.Proto3(
         "message M { string a = 1; int32 b = 2; Part one = 4; repeated Part many = 5; repeated int32 numbers = 6; "
-        + "oneof choice { string x = 7; string y = 8; } } message Part { string t = 1; }");
+        + "oneof choice { string x = 7; string y = 8; } map<string, Part> named = 10; double real = 11; "
+        + "uint64 large = 12; repeated Line lines = 13; } message Part { string t = 1; } "
+        + "message Line { int32 id = 1; string t = 2; }");
 
     // For each field, ways to store it that encoding its JSON would not give, with a hole for a digit to edit.
     private static readonly Dictionary<string, Func<int, string>[][]> Spellings = new()
@@ -36,6 +41,8 @@ public sealed class EditTests
             [digit => $"02020a023{digit}", digit => $"0002{2 * digit:x2}0261"],
             [digit => $"06020a02{2 * digit:x2}000a00"],
             [digit => $"040261020a026202{2 * digit:x2}00"],
+            [_ => NaNWithPayload, _ => DoubleOf(-0.0), digit => DoubleOf(digit / 10.0)],
+            [digit => $"02{0x80 + (2 * digit):x2}ffffffffffffffff01"],
         ],
         ["protobuf"] =
         [
@@ -47,6 +54,9 @@ public sealed class EditTests
             [digit => $"2a050a016148012a050a013{digit}4802"],
             [_ => "30013002", digit => $"3202010{digit}"],
             [digit => $"42013{digit}"],
+            [digit => $"520a12050a013{digit}48010a016152030a0162"],
+            [_ => $"59{NaNWithPayload}", _ => $"59{DoubleOf(-0.0)}", digit => $"59{DoubleOf(digit / 10.0)}"],
+            [digit => $"608{digit}ffffffffffffffff01"],
         ],
         ["json"] =
         [
