@@ -109,6 +109,14 @@ public sealed class EditTests
     [InlineData("003a0161420162", "{}", "00")]
     [InlineData("02020a01614807", "{'t':'b'}", "02020a01624807")]
     [InlineData("002a060a02616148012a060a0262624802", "{'many':[{'t':'bc'}]}", "002a060a0262634802")]
+    [InlineData(
+        "006a0708011201784801" + "6a080802120279794802",
+        "{'lines':[{'id':2,'t':'zzx'}]}",
+        "006a09080212037a7a784802")]
+    [InlineData(
+        "00520a0a016112050a01784801" + "520a0a016212050a01794802",
+        "{'named':{'b':{'t':'1'},'a':{'t':'2'}}}",
+        "00520a0a016212050a01314802" + "520a0a016112050a01324801")]
     public void Protobuf_keeps_the_fields_that_its_schema_lacks(string before, string json, string after) =>
         Assert.Equal(after, Hex(Proto.FromEditedJson(Convert.FromHexString(before), Sample.Json(json))));
 

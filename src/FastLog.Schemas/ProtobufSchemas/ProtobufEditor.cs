@@ -65,7 +65,7 @@ internal sealed class ProtobufEditor(ProtoTypes types)
         List<Bytes> stored = field.IsRepeated
             ? [.. own.Select(one => one.Content)]
             : [own.SelectMany(one => one.Content.ToArray()).ToArray()];
-        var pairs = ItemPairs.Of(TextsOf(before), TextsOf(after));
+        var pairs = ItemPairs.Of(before.ConvertAll(IdentityOf), after.ConvertAll(IdentityOf));
         foreach (var (at, item) in after.Index())
         {
             if (inner is not null && stored.Count == before.Count && pairs[at] is { } was)
@@ -77,5 +77,9 @@ internal sealed class ProtobufEditor(ProtoTypes types)
                 bytes.AddRange(item.Whole.Span);
             }
         }
+
+        // A map's entry is known by its key. An item's length is left out, or a longer one would seem to begin anew.
+        string IdentityOf(WireEntry item) => Encoding.Latin1.GetString(
+            (inner is { IsMapEntry: true } ? FieldsOf(item.Content)[1].LastOrDefault().Whole : item.Content).Span);
     }
 }
