@@ -121,6 +121,21 @@ public sealed class EditTests
         Assert.Equal(after, Hex(Proto.FromEditedJson(Convert.FromHexString(before), Sample.Json(json))));
 
     [Theory]
+    [InlineData("{\r\n 'a': '\\u00f6'\r\n}", "{'a':'ö','b':1}", "{\r\n 'a': '\\u00f6',\r\n 'b':1\r\n}")]
+    [InlineData("{'a': 1, 'b': [ '\\/' ], 'c' : 3 }", "{'b':['/'],'c':4}", "{'b': [ '\\/' ], 'c' : 4 }")]
+    [InlineData("{ 'a': { 'x': ',' } }", "{'b':{'x':','}}", "{ 'b':{ 'x': ',' } }")]
+    [InlineData("[ '\\/', { 'a': 1 } ]", "[0,'/',{'a':1}]", "[ 0, '\\/', { 'a': 1 } ]")]
+    [InlineData("{ 'a': [ 1 ], 'b': [ ], 'c': [ 1 ] }", "{'a':[],'b':[1],'c':2}", "{ 'a': [], 'b': [1], 'c': 2 }")]
+    public void JSON_keeps_its_other_members_when_one_is_added_or_removed(string before, string json, string after)
+    {
+        var stored = Encoding.UTF8.GetBytes(Sample.Json(before));
+
+        var edited = Sample.JsonSchema("{}").FromEditedJson(stored, Sample.Json(json));
+
+        Assert.Equal(Sample.Json(after), Encoding.UTF8.GetString(edited));
+    }
+
+    [Theory]
     [InlineData("n", "five", "R.n: expected")]
     [InlineData("nte", "a", "R.nte: record R has no such field")]
     public void An_edit_that_does_not_fit_names_its_field(string field, string value, string reason)

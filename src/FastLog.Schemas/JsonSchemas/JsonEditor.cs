@@ -25,35 +25,52 @@ internal static class JsonEditor
             return raw.ToArray();
         }
 
-        if (PartsOf(stored, edited) is not { } parts)
+        var (before, after) = (MembersOf(stored), MembersOf(edited));
+        if (stored.ValueKind != edited.ValueKind || before.Count == 0 || after.Count == 0)
         {
             return Encoding.UTF8.GetBytes(text);
         }
 
-        List<byte> bytes = [];
-        var copiedCount = 0;
-        foreach (var (before, after) in parts)
+        // A gap is the bracket or comma before a member, with its spaces. A label is its name, up to the value.
+        List<byte[]> gaps = [], labels = [];
+        var end = 0;
+        foreach (var member in before)
         {
-            var part = JsonMarshal.GetRawUtf8Value(before);
-            _ = raw.Overlaps(part, out var start);
-            bytes.AddRange(raw[copiedCount..start]);
-            bytes.AddRange(Edit(before, after));
-            copiedCount = start + part.Length;
+            var value = JsonMarshal.GetRawUtf8Value(member.Value);
+            _ = raw.Overlaps(value, out var valueStart);
+            var afterMark = end + raw[end..].IndexOfAnyExcept(Spaces) + 1;
+            var start = afterMark + raw[afterMark..].IndexOfAnyExcept(Spaces);
+            gaps.Add(raw[end..start].ToArray());
+            labels.Add(raw[start..valueStart].ToArray());
+            end = valueStart + value.Length;
         }
 
-        return [.. bytes, .. raw[copiedCount..]];
+        var pairs = ItemPairs.Of(before.ConvertAll(IdentityOf), after.ConvertAll(IdentityOf));
+        byte[] addedGap = gaps.Count > 1 ? gaps[^1] : [(byte)',', .. gaps[0][1..]];
+        List<byte> bytes = [];
+        foreach (var (at, (name, value)) in after.Index())
+        {
+            bytes.AddRange(at < gaps.Count ? gaps[at] : addedGap);
+            bytes.AddRange(pairs[at] is { } same && before[same].Name == name ? labels[same] : LabelOf(name));
+            bytes.AddRange(pairs[at] is { } was
+                ? Edit(before[was].Value, value)
+                : Encoding.UTF8.GetBytes(JsonText.Compact(value)));
+        }
+
+        return [.. bytes, .. raw[end..]];
     }
 
-    /// <summary>Each field or item before and after; null unless both values have the same ones.</summary>
-    private static IEnumerable<(JsonElement, JsonElement)>? PartsOf(JsonElement stored, JsonElement edited) =>
-        (stored.ValueKind, edited.ValueKind) switch
-        {
-            (JsonValueKind.Array, JsonValueKind.Array) when stored.GetArrayLength() == edited.GetArrayLength() =>
-                stored.EnumerateArray().Zip(edited.EnumerateArray()),
-            (JsonValueKind.Object, JsonValueKind.Object) when NamesOf(stored).SequenceEqual(NamesOf(edited)) =>
-                stored.EnumerateObject().Zip(edited.EnumerateObject(), (before, after) => (before.Value, after.Value)),
-            _ => null,
-        };
+    /// <summary>The fields of an object, or the items of an array, which have no names.</summary>
+    private static List<(string? Name, JsonElement Value)> MembersOf(JsonElement json) => json.ValueKind switch
+    {
+        JsonValueKind.Object => [.. json.EnumerateObject().Select(one => ((string?)one.Name, one.Value))],
+        JsonValueKind.Array => [.. json.EnumerateArray().Select(one => ((string?)null, one))],
+        _ => [],
+    };
 
-    private static IEnumerable<string> NamesOf(JsonElement json) => json.EnumerateObject().Select(one => one.Name);
+    private static string IdentityOf((string? Name, JsonElement Value) member) =>
+        member.Name ?? JsonText.Compact(member.Value);
+
+    private static byte[] LabelOf(string? name) =>
+        name is null ? [] : Encoding.UTF8.GetBytes($"{new StringBuilder().AppendQuoted(name)}:");
 }
