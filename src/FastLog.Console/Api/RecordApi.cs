@@ -160,8 +160,8 @@ internal static class RecordApi
             : Encoding.UTF8.GetBytes(text);
     }
 
-    /// <summary>One record, whole.</summary>
-    public static async Task<ConsumedRecord> FindAsync(
+    /// <summary>One record's key, value and headers, byte for byte and ready to be written again.</summary>
+    public static async Task<ProducerRecord> FindAsync(
         Session session, string topic, int partition, long offset, CancellationToken cancellationToken)
     {
         var query = new RecordQuery(topic, "offset", $"{offset}", Partition: partition);
@@ -172,13 +172,13 @@ internal static class RecordApi
             session.Admin, query, times: default, options.IsolationLevel, goesBack: false, cancellationToken);
         survey.RequireAll();
         await using var reader = new RangeReader(options, ranges);
-        ConsumedRecord? found = null;
+        ProducerRecord? found = null;
         while (!reader.IsDone)
         {
             await reader.ReadAsync(
                 (_, record) =>
                 {
-                    found = record.Offset == offset ? ConsumedRecord.From(topic, partition, default, record) : null;
+                    found = record.Offset == offset ? CopyOf(record) : null;
                     return false;
                 },
                 decoder: null,
@@ -218,6 +218,23 @@ internal static class RecordApi
         ApiException.Require(listed?.Contains(null!) != true, "Each item of 'headerList' needs a name and a value.");
         return named is null && listed is null ? null : (named ?? []).Select(one => HeaderOf(one.Key, one.Value))
             .Concat((listed ?? []).Select(one => HeaderOf(one.Name, one.Value)));
+    }
+
+    // A ConsumedRecord has the names of headers as text, which changes those that are not UTF-8.
+    private static ProducerRecord CopyOf(in RecordView record)
+    {
+        List<RecordHeader> headers = [];
+        foreach (var header in record.Headers)
+        {
+            headers.Add(new(header.Key.ToArray(), header.ValueIsNull ? null : header.Value.ToArray()));
+        }
+
+        return new()
+        {
+            Key = record.KeyIsNull ? null : record.Key.ToArray(),
+            Value = record.ValueIsNull ? null : record.Value.ToArray(),
+            Headers = headers,
+        };
     }
 
     private static RecordHeader HeaderOf(string key, string? value) =>

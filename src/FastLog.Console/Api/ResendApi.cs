@@ -1,7 +1,6 @@
 using System.Text;
 using FastLog.Client;
 using FastLog.Operations;
-using FastLog.Records;
 using FastLog.Schemas;
 using FastLog.WebConsole.Sessions;
 using Microsoft.AspNetCore.Builder;
@@ -56,20 +55,19 @@ internal static class ResendApi
         var target = edits.Partition ?? (to == topic && edits.Key is null ? partition : (int?)null);
         // A producer would create a topic that is not there.
         await PartitionLookup.FindAsync(session.Admin, [(to, target is { } only ? [only] : [])], session.Ended);
-        var headers = RecordApi.HeadersOf(edits.Headers, edits.HeaderList)
-            ?? original.Headers.Select(one => new RecordHeader(Encoding.UTF8.GetBytes(one.Key), one.Value?.ToArray()));
         var record = new ProducerRecord
         {
-            Key = await EditAsync(session, original, edits.Key, isKey: true),
-            Value = await EditAsync(session, original, edits.Value, isKey: false),
-            Headers = [.. headers],
+            Key = await EditAsync(session, topic, original, edits.Key, isKey: true),
+            Value = await EditAsync(session, topic, original, edits.Value, isKey: false),
+            Headers = [.. RecordApi.HeadersOf(edits.Headers, edits.HeaderList) ?? original.Headers],
             Partition = target ?? TopicProducer.AnyPartition,
         };
         await using var producer = session.NewProducer();
         return await producer.ProduceAsync(to, record, session.Ended);
     }
 
-    private static async Task<byte[]?> EditAsync(Session session, ConsumedRecord original, PartEdit? edit, bool isKey)
+    private static async Task<byte[]?> EditAsync(
+        Session session, string topic, ProducerRecord original, PartEdit? edit, bool isKey)
     {
         var data = (isKey ? original.Key : original.Value)?.ToArray();
         return edit switch
@@ -78,17 +76,17 @@ internal static class ResendApi
             { Text: null } => null,
             { Encoding: EditEncoding.Text } => Encoding.UTF8.GetBytes(edit.Text),
             { Encoding: EditEncoding.Hex } => Convert.FromHexString(string.Concat(edit.Text.Split())),
-            _ => await EncodeAsync(session, original, data ?? [], edit.Text, isKey),
+            _ => await EncodeAsync(session, topic, original, data ?? [], edit.Text, isKey),
         };
     }
 
     private static async Task<byte[]> EncodeAsync(
-        Session session, ConsumedRecord original, byte[] data, string json, bool isKey)
+        Session session, string topic, ProducerRecord original, byte[] data, string json, bool isKey)
     {
-        var name = isKey ? WireFormat.KeyHeader : WireFormat.ValueHeader;
-        var header = original.Headers.LastOrDefault(one => one.Key == name).Value.GetValueOrDefault();
+        var name = Encoding.UTF8.GetBytes(isKey ? WireFormat.KeyHeader : WireFormat.ValueHeader);
+        var header = original.Headers.LastOrDefault(one => one.Key.Span.SequenceEqual(name)).Value;
         ApiException.Require(session.Registry is not null, "This broker has no schema registry.");
-        var subject = WireFormat.Subject(original.Topic, isKey);
+        var subject = WireFormat.Subject(topic, isKey);
         var (id, schema, stored) = await session.Registry.OpenInAsync(subject, data, header, session.Ended)
             ?? throw new ApiException(StatusCodes.Status400BadRequest, "The original record names no schema.");
         var body = schema.FromEditedJson(stored, json);

@@ -16,7 +16,7 @@ public static class DeadLetters
     /// <param name="group">The group. Whoever may write to the dead letter topic can write these headers too, so a
     /// letter goes only to a partition that its group reads.</param>
     /// <exception cref="KafkaException">InvalidRecord: it is no dead letter of this group.</exception>
-    public static (string Topic, ProducerRecord Record) Restore(ConsumedRecord letter, GroupLag group)
+    public static (string Topic, ProducerRecord Record) Restore(ProducerRecord letter, GroupLag group)
     {
         var source = group.Partitions.FirstOrDefault(read => read.Partition.Topic == Header("topic")
             && read.Partition.Partition.ToString(CultureInfo.InvariantCulture) == Header("partition"));
@@ -24,25 +24,20 @@ public static class DeadLetters
         {
             throw new KafkaException(
                 ErrorCode.InvalidRecord,
-                $"offset {letter.Offset} of {letter.Topic}-{letter.Partition} is no dead letter of a partition that "
-                + $"group {group.Group.GroupId} reads");
+                $"the record is no dead letter of a partition that group {group.Group.GroupId} reads");
         }
 
-        return (source.Partition.Topic, new ProducerRecord
+        return (source.Partition.Topic, letter with
         {
-            Key = letter.Key,
-            Value = letter.Value,
             Partition = source.Partition.Partition,
-            Headers =
-            [
-                .. letter.Headers.Where(header => !header.Key.StartsWith(HeaderPrefix, StringComparison.Ordinal))
-                    .Select(header => new RecordHeader(Encoding.UTF8.GetBytes(header.Key), header.Value?.ToArray())),
-            ],
+            Headers = [.. letter.Headers.Where(one => !NameOf(one).StartsWith(HeaderPrefix, StringComparison.Ordinal))],
         });
 
-        string? Header(string name) =>
-            letter.Headers.LastOrDefault(header => header.Key == HeaderPrefix + name).Value is { } value
-                ? Encoding.UTF8.GetString(value.Span)
-                : null;
+        string? Header(string name) => letter.Headers
+            .Where(header => NameOf(header) == HeaderPrefix + name)
+            .Select(header => header.ValueIsNull ? null : Encoding.UTF8.GetString(header.Value.Span))
+            .LastOrDefault();
+
+        static string NameOf(RecordHeader header) => Encoding.UTF8.GetString(header.Key.Span);
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using FastLog.Client;
 
 namespace FastLog.WebConsole.Tests.Api;
 
@@ -61,6 +62,25 @@ public sealed class MistakeTests(RunningConsole console) : IClassFixture<Running
         await console.SendAsync("POST topics/large/records/0/0/resend", "{}");
 
         Assert.Equal((200, value), await console.SendAsync("GET topics/large/records/0/1/value"));
+    }
+
+    [Fact]
+    public async Task A_record_is_sent_again_with_its_nulls_and_with_names_of_headers_that_are_not_UTF8()
+    {
+        await console.SendAsync("POST topics", "{'name':'odd','partitions':1}");
+        await using var producer = new Producer(new() { BootstrapServers = console.BootstrapServers });
+        byte[] name = [0x4b, 0xf6], empty = [];
+        await producer.ProduceAsync(
+            "odd", new ProducerRecord { Key = empty, Headers = [new(name, null), new(name, empty)] });
+
+        await console.SendAsync("POST topics/odd/records/0/0/resend", "{}");
+
+        var (_, lines) = await console.SendAsync("GET topics/odd/records/export");
+        var records = lines.Trim().Split('\n').Select(line => JsonNode.Parse(line)!).ToList();
+        Assert.Equal("4bf6", (string?)records[1]["headers"]![0]!["key"]!["hex"]);
+        Assert.All(
+            ["key", "value", "headers"],
+            part => Assert.Equal(records[0][part]?.ToJsonString(), records[1][part]?.ToJsonString()));
     }
 
     [Fact]
