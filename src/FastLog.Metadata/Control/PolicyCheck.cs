@@ -23,7 +23,7 @@ internal sealed class PolicyCheck(ControllerOptions options, MetadataImage image
 
     /// <summary>A deleted topic comes back under another name. If its old name spared it, it is new to all rules.
     /// </summary>
-    public Refusal? OfRenamed(TopicImage topic, string name) => IsSpared(topic.Name)
+    public Refusal? OfRenamed(TopicImage topic, string name) => IsSpared(topic.Name, _rules)
         ? OfNewTopic(
             name, topic.PartitionsCount, topic.Partitions.ToArray().Min(one => one.ReplicationFactor), topic.Overrides)
         : Refuse(name, _rules.CheckName(name));
@@ -48,14 +48,65 @@ internal sealed class PolicyCheck(ControllerOptions options, MetadataImage image
             return null;
         }
 
-        var changed = BrokerWith(after);
-        return changed.TopicPolicy.CheckConfigs(BrokerWith(before).TopicDefaults, changed.TopicDefaults) is { } broken
-            ? new(ErrorCode.PolicyViolation, $"A topic with this default would break the rule {broken}.")
-            : null;
+        if (resource != ConfigResource.AllBrokers)
+        {
+            return OfDefaults(options.Config.WithOwn(image, before), options.Config.WithOwn(image, after));
+        }
 
-        BrokerConfig BrokerWith(IReadOnlyDictionary<string, string> values) => resource == ConfigResource.AllBrokers
-            ? StoredBrokerConfig.Read(options.Config.Given, values, TopicImage.NoOverrides)
-            : options.Config.WithOwn(image, values);
+        // A broker's own cleanup policy or retention meets the new defaults too.
+        return image.Brokers.ToArray().Select(broker => image.FindConfigs(Cordons.ResourceOf(broker.Id)))
+            .Where(own => own.Count > 0).Prepend(TopicImage.NoOverrides)
+            .Select(own => (Before: Read(before, own), After: Read(after, own)))
+            .DistinctBy(broker => (RetentionOf(broker.Before), RetentionOf(broker.After)))
+            .Select(broker => OfDefaults(broker.Before, broker.After))
+            .FirstOrDefault(refusal => refusal is not null);
+
+        BrokerConfig Read(IReadOnlyDictionary<string, string> forAll, IReadOnlyDictionary<string, string> own) =>
+            StoredBrokerConfig.Read(options.Config.Given, forAll, own);
+    }
+
+    private static bool IsSpared(string topic, TopicPolicy rules) =>
+        SystemTopic.Find(topic) is not null || rules.Exempts(topic);
+
+    private static (bool, bool, long, long) RetentionOf(BrokerConfig broker)
+    {
+        var defaults = broker.TopicDefaults;
+        return (defaults.IsDeleted, defaults.IsCompacted, defaults.RetentionMs, defaults.RetentionBytes);
+    }
+
+    private Refusal? OfDefaults(BrokerConfig before, BrokerConfig after)
+    {
+        var rules = after.TopicPolicy;
+        if (rules.CheckConfigs(before.TopicDefaults, after.TopicDefaults) is { } byDefault)
+        {
+            return new(ErrorCode.PolicyViolation, $"A topic with this default would break the rule {byDefault}.");
+        }
+
+        if (RetentionOf(before) == RetentionOf(after))
+        {
+            return null;
+        }
+
+        // A topic may take its cleanup policy from the defaults and have its own retention, or the other way round.
+        // There may be very many topics, and few of them differ in that.
+        var different = image.Topics.Where(topic => !IsSpared(topic.Name, rules)).DistinctBy(topic => (
+            topic.Overrides.GetValueOrDefault("cleanup.policy"),
+            topic.Overrides.GetValueOrDefault("retention.ms"),
+            topic.Overrides.GetValueOrDefault("retention.bytes")));
+        foreach (var topic in different)
+        {
+            if (rules.CheckConfigs(SettingsOf(topic, before), SettingsOf(topic, after)) is { } broken)
+            {
+                return new(
+                    ErrorCode.PolicyViolation,
+                    $"With this default, topic '{topic.Name}' would break the rule {broken}.");
+            }
+        }
+
+        return null;
+
+        static TopicSettings SettingsOf(TopicImage topic, BrokerConfig broker) =>
+            TopicConfig.OfStored(broker.Values, topic.Overrides).Settings;
     }
 
     private string? CheckConfigs(
@@ -72,10 +123,8 @@ internal sealed class PolicyCheck(ControllerOptions options, MetadataImage image
                 : config.Settings;
     }
 
-    private bool IsSpared(string topic) => SystemTopic.Find(topic) is not null || _rules.Exempts(topic);
-
     private Refusal? Refuse(string topic, string? broken) =>
-        broken is null || IsSpared(topic)
+        broken is null || IsSpared(topic, _rules)
             ? null
             : new(ErrorCode.PolicyViolation, $"Topic '{topic}' breaks the rule {broken}.");
 }

@@ -118,6 +118,37 @@ public sealed class TopicPolicyTests
         Assert.Equal(expected, Alter(new(ConfigResourceType.Broker, broker), change).Error);
     }
 
+    [Theory]
+    [InlineData("old", "cleanup.policy=delete", "", "log.retention.ms=-1", true)]
+    [InlineData("old", "cleanup.policy=delete", "", "log.retention.ms", true)]
+    [InlineData("old", "cleanup.policy=delete", "2", "log.retention.ms=-1", true)]
+    [InlineData("old", "retention.ms=-1", "", "log.cleanup.policy=delete", true)]
+    [InlineData("old", "cleanup.policy=delete", "", "log.retention.ms=900", false)]
+    [InlineData("old", "cleanup.policy=delete retention.ms=5", "", "log.retention.ms=-1", false)]
+    [InlineData("exempt", "cleanup.policy=delete", "", "log.retention.ms=-1", false)]
+    public void A_default_is_judged_with_the_configs_of_each_topic(
+        string name, string configs, string broker, string change, bool isRefused)
+    {
+        Alter(ConfigResource.AllBrokers, "log.cleanup.policy=compact log.retention.ms=1000");
+        SetRules("max.retention.ms=1000 exempt.pattern=exempt");
+        Assert.Equal(ErrorCode.None, _cluster.Create(Topic(name, 1, 3, configs)).Error);
+
+        var result = Alter(new(ConfigResourceType.Broker, broker), change);
+
+        Assert.Equal(isRefused ? ErrorCode.PolicyViolation : ErrorCode.None, result.Error);
+        Assert.Equal(isRefused, result.Message?.Contains("topic 'old'", StringComparison.Ordinal) == true);
+    }
+
+    [Fact]
+    public void A_default_is_judged_with_the_configs_of_each_broker()
+    {
+        Alter(ConfigResource.AllBrokers, "log.cleanup.policy=compact log.retention.ms=1000");
+        Alter(new(ConfigResourceType.Broker, "2"), "log.cleanup.policy=delete");
+        SetRules("max.retention.ms=1000");
+
+        Assert.Equal(ErrorCode.PolicyViolation, Alter(ConfigResource.AllBrokers, "log.retention.ms=-1").Error);
+    }
+
     private static ConfigOperation[] Operations(string text) =>
     [
         .. from word in text.Split(' ', StringSplitOptions.RemoveEmptyEntries)
