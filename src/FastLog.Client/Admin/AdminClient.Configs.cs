@@ -66,6 +66,7 @@ public sealed partial class AdminClient
         new(config.Name, config.Value, (ConfigSource)config.ConfigSource, config.ReadOnly, config.IsSensitive)
         {
             Documentation = config.Documentation,
+            Type = (ConfigValueType)config.ConfigType,
         };
 
     /// <summary>Only a broker itself knows what it was started with; of topics every broker knows all.</summary>

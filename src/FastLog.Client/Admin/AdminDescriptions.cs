@@ -87,6 +87,17 @@ public sealed record ConfigEntry(string Name, string? Value, ConfigSource Source
 {
     /// <summary>For a broker's config: what it does. FastLog adds the variable or file that set it.</summary>
     public string? Documentation { get; init; }
+
+    internal ConfigValueType Type { get; init; }
+}
+
+/// <summary>The types of configs that are compared in their own way; the numbers are Kafka's.</summary>
+internal enum ConfigValueType : sbyte
+{
+    /// <summary>Kafka tells types from 2.6 on.</summary>
+    Unknown = 0,
+    String = 2,
+    List = 7,
 }
 
 /// <summary>What is done to a config; the numbers are Kafka's.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using FastLog.Client;
 
 namespace FastLog.Operations.Mirrors;
@@ -57,7 +56,7 @@ internal static class SourceConfigs
 
     /// <summary>Whether a topic with these configs refuses records without a registered schema.</summary>
     public static bool ValidatesSchemas(Dictionary<string, string> configs) =>
-        ValidationFlags.Any(flag => AreSame(configs.GetValueOrDefault(flag), "true"));
+        ValidationFlags.Any(flag => bool.TryParse(configs.GetValueOrDefault(flag), out var isOn) && isOn);
 
     public static Dictionary<string, string> Of(IReadOnlyList<ConfigEntry> source)
     {
@@ -81,12 +80,7 @@ internal static class SourceConfigs
         return configs.ContainsKey(Policy) ? configs.UnionBy(IfUnknown, config => config.Key).ToDictionary() : configs;
     }
 
-    /// <summary>Whether two values mean the same, such as "1" and "1.0", or a list in two orders.</summary>
-    public static bool AreSame(string? one, string? other) => one is null || other is null ? one == other
-        : (NumberOf(one), NumberOf(other)) is ({ } left, { } right) ? left == right
-        : ItemsOf(one).SetEquals(ItemsOf(other));
-
-    private static string Translate(string name, string value) => (name, NumberOf(value)) switch
+    private static string Translate(string name, string value) => (name, ConfigValues.NumberOf(value)) switch
     {
         // Redpanda shows -1 for each limit that is switched off.
         (TombstonesKept, < 0) => Forever,
@@ -103,10 +97,4 @@ internal static class SourceConfigs
         (Policy, _) when value == "none" => "",
         _ => value,
     };
-
-    private static decimal? NumberOf(string text) =>
-        decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? number : null;
-
-    private static HashSet<string> ItemsOf(string text) =>
-        new(text.Split(',', StringSplitOptions.TrimEntries), StringComparer.OrdinalIgnoreCase);
 }

@@ -128,9 +128,10 @@ internal static class TopicRules
     /// <summary>What must change so that a copy has them. One that cannot compact keeps all records.</summary>
     public static List<ConfigChange> Changes(Dictionary<string, string> wanted, IReadOnlyList<ConfigEntry> here) =>
     [
-        .. (CannotCompact(wanted, here) ? Endless : wanted)
-            .Where(config => !SourceConfigs.AreSame(ValueOf(here, config.Key), config.Value))
-            .Select(config => new ConfigChange(config.Key, ConfigChangeKind.Set, config.Value)),
+        .. from config in CannotCompact(wanted, here) ? Endless : wanted
+           let shown = here.FirstOrDefault(entry => entry.Name == config.Key)
+           where shown is null || !ConfigValues.AreSame(config.Key, shown.Type, shown.Value, config.Value)
+           select new ConfigChange(config.Key, ConfigChangeKind.Set, config.Value),
     ];
 
     /// <summary>A new copy. It keeps all records unless the source's configs are known and say otherwise. Unless

@@ -79,6 +79,7 @@ public sealed record TeamApply(
                 .ConfigureAwait(false),
             BrokerConfigs =
                 file.BrokerConfigs is null ? null : await survey.ReadBrokerConfigsAsync().ConfigureAwait(false),
+            ConfigTypes = survey.ConfigTypes,
             Acls = file.Principals.Count > 0 ? await survey.ReadAclsAsync().ConfigureAwait(false) : [],
             Quotas = readsQuotas ? await survey.ReadQuotasAsync().ConfigureAwait(false) : [],
         };

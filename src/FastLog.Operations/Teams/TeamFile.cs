@@ -30,6 +30,10 @@ public sealed record TeamFile
     /// <summary>The dynamic configs of all brokers; null if the file says nothing about them.</summary>
     internal IReadOnlyDictionary<string, string>? BrokerConfigs { get; init; }
 
+    /// <summary>The types of a cluster's configs, by their keys.</summary>
+    internal IReadOnlyDictionary<string, ConfigValueType> ConfigTypes { get; init; } =
+        new Dictionary<string, ConfigValueType>();
+
     internal IReadOnlyList<AclBinding> Acls { get; init; } = [];
 
     /// <summary>All that a file's ACLs name, also with an empty list of operations.</summary>

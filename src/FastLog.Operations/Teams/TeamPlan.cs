@@ -18,10 +18,11 @@ internal sealed class TeamPlan
 
     private readonly TeamFile _wanted;
     private readonly Pruning _pruning;
+    private readonly IReadOnlyDictionary<string, ConfigValueType> _types;
 
     public TeamPlan(TeamFile wanted, TeamFile present, Pruning pruning)
     {
-        (_wanted, _pruning) = (wanted, pruning);
+        (_wanted, _pruning, _types) = (wanted, pruning, present.ConfigTypes);
         var topics = present.Topics.ToDictionary(topic => topic.Name);
         foreach (var topic in wanted.Topics)
         {
@@ -74,20 +75,6 @@ internal sealed class TeamPlan
     /// neither exported nor pruned.</summary>
     public static bool IsOfMoves(string key) =>
         key == "auto.balance.plan" || key.Contains(".replication.throttled.", StringComparison.Ordinal);
-
-    /// <summary>Brokers show a value in their own spelling, such as 0.5 for 0.50, and true for TRUE.</summary>
-    public static bool AreSame(string one, string other)
-    {
-        return ItemsOf(one).SequenceEqual(ItemsOf(other));
-
-        static IEnumerable<object> ItemsOf(string text) =>
-            text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-                .Select(object (item) =>
-                    bool.TryParse(item, out var flag) ? flag
-                    : decimal.TryParse(item, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? number
-                    : item)
-                .Distinct();
-    }
 
     private static TeamChange ChangeOf(string action, AclBinding acl) => new(
         action,
@@ -161,7 +148,7 @@ internal sealed class TeamPlan
         [
             .. from config in wanted
                let before = present.GetValueOrDefault(config.Key)
-               where before is null || !AreSame(before, config.Value)
+               where !ConfigValues.AreSame(config.Key, _types.GetValueOrDefault(config.Key), before, config.Value)
                select TeamChange.Of(kind, shown, config.Key, before, config.Value),
             .. Prune(_pruning.Configs, extra.Select(one => TeamChange.Of(kind, shown, one.Key, one.Value, null))),
         ];

@@ -11,9 +11,13 @@ internal sealed class TeamSurvey(AdminClient admin, CancellationToken cancellati
     private const int RequestsAtOnceMax = 16;
 
     private readonly ConcurrentQueue<string> _refusals = [];
+    private readonly ConcurrentDictionary<string, ConfigValueType> _types = [];
 
     /// <summary>What the user may not read. It is missing from what was read.</summary>
     public List<string> Refusals => [.. _refusals.Distinct().Order(StringComparer.Ordinal)];
+
+    /// <summary>The types of the configs that were read.</summary>
+    public IReadOnlyDictionary<string, ConfigValueType> ConfigTypes => _types;
 
     /// <summary>Whether the cluster turned out to have no authorizer.</summary>
     public bool LacksAuthorizer { get; private set; }
@@ -68,9 +72,10 @@ internal sealed class TeamSurvey(AdminClient admin, CancellationToken cancellati
         ConfigResourceType type, string name, ConfigSource source)
     {
         var what = type == ConfigResourceType.Topic ? $"the configs of topic {name}" : "the brokers' configs";
-        return (await ReadAsync(what, admin.DescribeConfigsAsync(type, name, cancellationToken)).ConfigureAwait(false))
-            .Where(config => config.Source == source && config.Value is not null)
-            .ToDictionary(config => config.Name, config => config.Value!);
+        var configs = (await ReadAsync(what, admin.DescribeConfigsAsync(type, name, cancellationToken))
+            .ConfigureAwait(false)).Where(config => config.Source == source && config.Value is not null).ToList();
+        configs.ForEach(config => _types[config.Name] = config.Type);
+        return configs.ToDictionary(config => config.Name, config => config.Value!);
     }
 
     // While a partition moves, it has its old and its new replicas.

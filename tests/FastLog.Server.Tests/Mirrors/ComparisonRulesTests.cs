@@ -191,8 +191,10 @@ public sealed class ComparisonRulesTests
         var source = Described("min.cleanable.dirty.ratio=1.0E-4 compression.type=lz4");
         Assert.Empty(TopicRules.CompareConfigs(
             "t", source, Described("min.cleanable.dirty.ratio=0.0001 compression.type=lz4"), new()));
-        Assert.True(SourceConfigs.AreSame("compact, delete", "delete,compact"));
-        Assert.False(SourceConfigs.AreSame("9223372036854775807", "9223372036854775806"));
+        Assert.Empty(TopicRules.Changes(
+            new() { ["cleanup.policy"] = "compact, delete" }, Described("cleanup.policy=delete,compact")));
+        Assert.Single(TopicRules.Changes(
+            new() { ["retention.ms"] = "9223372036854775807" }, Described("retention.ms=9223372036854775806")));
     }
 
     [Theory]

@@ -112,6 +112,21 @@ public sealed class ApplyTests
         Assert.True(await ApplyAsync(root, "topics: [{name: new, partitions: 2}]") is { Problems.Count: 1 });
     }
 
+    [Fact]
+    public async Task A_space_after_a_comma_counts_in_a_pattern_and_not_in_a_list()
+    {
+        await using var broker = await SecuredBroker.StartAsync();
+        await using var root = new AdminClient(broker.OptionsOf("root"));
+        const string Spaced = """
+            brokerConfigs: { topic.rules.name.pattern: "[a, b]+", auto.balance.excluded.topics: "a, b" }
+            """;
+        Assert.Empty((await ApplyAsync(root, Spaced)).Problems);
+
+        var result = await ApplyAsync(root, Spaced.Replace("a, b", "a,b", StringComparison.Ordinal));
+
+        Assert.Equal("topic.rules.name.pattern", Assert.Single(result.Changes).Setting);
+    }
+
     private static Task<TeamApply> ApplyAsync(
         AdminClient admin, string text, Pruning? pruning = null, bool execute = true) =>
         TeamApply.RunAsync(admin, TeamFile.Parse(text), pruning ?? new(), execute, Wait.Timeout());

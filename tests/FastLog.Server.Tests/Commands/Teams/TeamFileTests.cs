@@ -1,3 +1,5 @@
+using FastLog.Client;
+using FastLog.Operations;
 using FastLog.Operations.Teams;
 using FastLog.Security.Authorization;
 using FastLog.Security.Quotas;
@@ -76,13 +78,16 @@ public sealed class TeamFileTests
     }
 
     [Theory]
-    [InlineData("0.50", "0.5", true)]
-    [InlineData("TRUE", "true", true)]
-    [InlineData("compact, delete", "compact,delete", true)]
-    [InlineData("9223372036854775807", "9223372036854775806", false)]
-    [InlineData("zone-a", "Zone-A", false)]
-    public void A_value_equals_the_brokers_spelling_of_it(string typed, string shown, bool areSame) =>
-        Assert.Equal(areSame, TeamPlan.AreSame(typed, shown));
+    [InlineData("Unknown", "0.50", "0.5", true)]
+    [InlineData("Unknown", "TRUE", "true", true)]
+    [InlineData("Unknown", "9223372036854775807", "9223372036854775806", false)]
+    [InlineData("Unknown", "a, b", "a,b", false)]
+    [InlineData("List", "a, b", "a,b", true)]
+    [InlineData("List", "b,a", "a,b", false)]
+    [InlineData("String", "zone-a", "Zone-A", false)]
+    [InlineData("String", "010", "10", false)]
+    public void A_value_equals_the_brokers_spelling_of_it(string type, string typed, string shown, bool areSame) =>
+        Assert.Equal(areSame, ConfigValues.AreSame("key", Enum.Parse<ConfigValueType>(type), typed, shown));
 
     [Fact]
     public void A_topic_gets_its_own_retention_before_the_default_changes_and_loses_it_afterwards()
