@@ -21,6 +21,13 @@ public static class RulesInForce
             .ConfigureAwait(false);
 
         // A broker that does not know a stored key shows it as a secret.
-        return [.. configs.Where(one => one.Name.StartsWith(Prefix, StringComparison.Ordinal) && !one.IsSensitive)];
+        return [.. configs.Where(one => IsRule(one.Name) && !one.IsSensitive)];
     }
+
+    internal static bool IsRule(string key) => key.StartsWith(Prefix, StringComparison.Ordinal);
+
+    /// <summary>Whether a config of a broker is a rule for retention that somebody has set.</summary>
+    internal static bool LimitsRetention(ConfigEntry config) => IsRule(config.Name)
+        && config.Name.Contains(".retention.", StringComparison.Ordinal)
+        && config is { IsSensitive: false, Source: not ConfigSource.Default };
 }

@@ -79,13 +79,14 @@ public sealed record TeamApply(
                 .ConfigureAwait(false),
             BrokerConfigs =
                 file.BrokerConfigs is null ? null : await survey.ReadBrokerConfigsAsync().ConfigureAwait(false),
+            ConfigsInForce =
+                file.BrokerConfigs is null ? [] : await survey.ReadConfigsInForceAsync().ConfigureAwait(false),
             ConfigTypes = survey.ConfigTypes,
             Acls = file.Principals.Count > 0 ? await survey.ReadAclsAsync().ConfigureAwait(false) : [],
             Quotas = readsQuotas ? await survey.ReadQuotasAsync().ConfigureAwait(false) : [],
         };
-        List<string> secrets = file.BrokerConfigs is { Count: > 0 } configs
-            ? [.. (await survey.ReadSecretKeysAsync().ConfigureAwait(false)).Intersect(configs.Keys)]
-            : [];
+        var secrets = present.ConfigsInForce.Where(config => config.IsSensitive).Select(config => config.Name)
+            .Intersect(file.BrokerConfigs?.Keys ?? []);
         List<string> problems =
         [
             .. survey.Refusals,

@@ -30,6 +30,9 @@ public sealed record TeamFile
     /// <summary>The dynamic configs of all brokers; null if the file says nothing about them.</summary>
     internal IReadOnlyDictionary<string, string>? BrokerConfigs { get; init; }
 
+    /// <summary>All configs of one of a cluster's brokers, also those of its properties file.</summary>
+    internal IReadOnlyList<ConfigEntry> ConfigsInForce { get; init; } = [];
+
     /// <summary>The types of a cluster's configs, by their keys.</summary>
     internal IReadOnlyDictionary<string, ConfigValueType> ConfigTypes { get; init; } =
         new Dictionary<string, ConfigValueType>();

@@ -37,13 +37,16 @@ internal sealed class TeamPlan
         }
 
         // A topic gets its own retention before the default changes, and loses it only afterwards, so that no record
-        // falls under a default that was not meant for it. New topics meet the rules that they were validated with.
+        // falls under a default that was not meant for it.
         var removals = Steps.FindAll(step => step.Changes.Any(change => change.Action == TeamChange.Remove));
         Steps.RemoveAll(removals.ToHashSet().Contains);
-        if (wanted.BrokerConfigs is { } configs)
-        {
-            PlanConfigs(ConfigResourceType.Broker, "", configs, present.BrokerConfigs!);
-        }
+        var ofBrokers = wanted.BrokerConfigs is { } configs
+            ? CompareConfigs("brokers", "all", configs, present.BrokerConfigs!)
+            : [];
+
+        // New rules come after all changes of topics, which so meet the rules that they were validated with.
+        var lateRules = ofBrokers.FindAll(change => removals.Count > 0 && RulesInForce.IsRule(change.Setting!));
+        AddConfigStep(ConfigResourceType.Broker, "", [.. ofBrokers.Except(lateRules)]);
 
         // A topic's configs change in one request, so one that gains and loses some has no safe place here.
         if (Steps.Exists(step => step.Changes.Any(change => change.Kind == "brokers")))
@@ -57,6 +60,14 @@ internal sealed class TeamPlan
         }
 
         Steps.AddRange(removals);
+        AddConfigStep(ConfigResourceType.Broker, "", lateRules);
+        if (CannotBeValidated(present.ConfigsInForce))
+        {
+            Problems.Add(
+                "the cluster has rules for retention, and cannot validate the file's defaults together with its "
+                + "topics: change the cleanup policy and retention of the brokers and of the topics in separate runs");
+        }
+
         PlanQuotas(present.Quotas);
 
         // ACLs come last, because they may take away the rights that the other steps need.
@@ -130,21 +141,20 @@ internal sealed class TeamPlan
                 (admin, validateOnly, token) => admin.CreatePartitionsAsync(topic.Name, count, validateOnly, token)));
         }
 
-        PlanConfigs(ConfigResourceType.Topic, topic.Name, topic.Configs, existing.Configs);
+        AddConfigStep(
+            ConfigResourceType.Topic, topic.Name, CompareConfigs("topic", topic.Name, topic.Configs, existing.Configs));
     }
 
-    private void PlanConfigs(
-        ConfigResourceType type,
-        string name,
+    private List<TeamChange> CompareConfigs(
+        string kind,
+        string shown,
         IReadOnlyDictionary<string, string> wanted,
         IReadOnlyDictionary<string, string> present)
     {
-        var (kind, shown) = type == ConfigResourceType.Topic ? ("topic", name) : ("brokers", "all");
-
         // Controllers set min.insync.replicas by themselves, and removing it would make writes less safe.
         var extra = present.Where(config => !wanted.ContainsKey(config.Key))
             .Where(config => !IsOfMoves(config.Key) && config.Key != "min.insync.replicas");
-        List<TeamChange> changes =
+        return
         [
             .. from config in wanted
                let before = present.GetValueOrDefault(config.Key)
@@ -152,10 +162,27 @@ internal sealed class TeamPlan
                select TeamChange.Of(kind, shown, config.Key, before, config.Value),
             .. Prune(_pruning.Configs, extra.Select(one => TeamChange.Of(kind, shown, one.Key, one.Value, null))),
         ];
+    }
+
+    private void AddConfigStep(ConfigResourceType type, string name, List<TeamChange> changes)
+    {
         var request = changes.ConvertAll(change => new ConfigChange(
             change.Setting!, change.After is null ? ConfigChangeKind.Delete : ConfigChangeKind.Set, change.After));
         AddStep(changes, (admin, validateOnly, token) =>
             admin.IncrementalAlterConfigsAsync(type, name, request, validateOnly, token));
+    }
+
+    // Each step is validated alone. While the default policy is to delete, a default retention that passes the rules
+    // suits every topic. Otherwise a topic's policy and the default retention, or the reverse, may fail only together.
+    private bool CannotBeValidated(IReadOnlyList<ConfigEntry> inForce)
+    {
+        const string Policy = "log.cleanup.policy";
+        var changes = Steps.SelectMany(step => step.Changes).ToLookup(change => change.Kind, change => change.Setting);
+        var deletes = inForce.Any(one => one.Name == Policy && one.Value!.Contains("delete", StringComparison.Ordinal));
+        return inForce.Any(RulesInForce.LimitsRetention)
+            && changes["brokers"].Any(
+                key => key == Policy || (!deletes && key is "log.retention.ms" or "log.retention.bytes"))
+            && changes["topic"].Any(key => key is "cleanup.policy" or "retention.ms" or "retention.bytes");
     }
 
     private void PlanQuotas(IReadOnlyList<ClientQuota> quotas)

@@ -51,15 +51,14 @@ internal sealed class TeamSurvey(AdminClient admin, CancellationToken cancellati
     public Task<Dictionary<string, string>> ReadBrokerConfigsAsync() =>
         ReadConfigsAsync(ConfigResourceType.Broker, "", ConfigSource.DynamicDefaultBroker);
 
-    /// <summary>The keys whose values brokers never show.</summary>
-    public async Task<IEnumerable<string>> ReadSecretKeysAsync()
+    /// <summary>All configs of one broker.</summary>
+    public async Task<IReadOnlyList<ConfigEntry>> ReadConfigsInForceAsync()
     {
         var broker = (await admin.DescribeClusterAsync(cancellationToken).ConfigureAwait(false)).Brokers[0];
-        var configs = await ReadAsync(
+        return await ReadAsync(
             "the brokers' configs",
             admin.DescribeConfigsAsync(ConfigResourceType.Broker, $"{broker.NodeId}", cancellationToken))
             .ConfigureAwait(false);
-        return configs.Where(config => config.IsSensitive).Select(config => config.Name);
     }
 
     public Task<IReadOnlyList<AclBinding>> ReadAclsAsync() =>

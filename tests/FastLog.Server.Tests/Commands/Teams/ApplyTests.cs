@@ -127,6 +127,40 @@ public sealed class ApplyTests
         Assert.Equal("topic.rules.name.pattern", Assert.Single(result.Changes).Setting);
     }
 
+    [Fact]
+    public async Task A_new_rule_does_not_stop_the_pruning_that_was_validated_before_it()
+    {
+        await using var broker = await SecuredBroker.StartAsync();
+        await using var root = new AdminClient(broker.OptionsOf("root"));
+        await ApplyAsync(root, "topics: [{ name: t, configs: { retention.ms: 1000 } }]");
+        const string Ruled = "topics: [{ name: t }]\nbrokerConfigs: { topic.rules.max.retention.ms: 1000 }";
+
+        var result = await ApplyAsync(root, Ruled, new(Configs: true));
+
+        Assert.Empty(result.Problems);
+        Assert.Equal(["retention.ms", "topic.rules.max.retention.ms"], result.Changes.Select(one => one.Setting));
+    }
+
+    [Theory]
+    [InlineData("compact", "-1", false)]
+    [InlineData("delete", "900", true)]
+    public async Task A_default_and_a_topic_that_may_break_a_rule_only_together_are_refused_at_first(
+        string policy, string retentionMs, bool isApplied)
+    {
+        await using var broker = await SecuredBroker.StartAsync();
+        await using var root = new AdminClient(broker.OptionsOf("root"));
+        await ApplyAsync(root, $$"""
+            brokerConfigs: { log.cleanup.policy: {{policy}}, log.retention.ms: 5, topic.rules.max.retention.ms: 1000 }
+            """);
+
+        var result = await ApplyAsync(root, $$"""
+            topics: [{ name: t, configs: { cleanup.policy: delete } }]
+            brokerConfigs: { log.retention.ms: {{retentionMs}} }
+            """);
+
+        Assert.Equal((isApplied, isApplied ? 0 : 1), (result.Executed, result.Problems.Count));
+    }
+
     private static Task<TeamApply> ApplyAsync(
         AdminClient admin, string text, Pruning? pruning = null, bool execute = true) =>
         TeamApply.RunAsync(admin, TeamFile.Parse(text), pruning ?? new(), execute, Wait.Timeout());
