@@ -87,21 +87,33 @@ public sealed partial class AdminClient
         AclFilter filter, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(filter);
+        return await DeleteAclsTogetherAsync([filter], cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>The same for several filters. Brokers check the user's rights once, before they delete any.</summary>
+    internal async Task<IReadOnlyList<AclBinding>> DeleteAclsTogetherAsync(
+        IEnumerable<AclFilter> filters, CancellationToken cancellationToken)
+    {
         DeleteAclsRequest request = new();
-        var asked = request.Filters.Add();
-        asked.ResourceTypeFilter = (sbyte)filter.ResourceType;
-        asked.ResourceNameFilter = filter.ResourceName;
-        asked.PatternTypeFilter = (sbyte)filter.PatternType;
-        asked.PrincipalFilter = filter.Principal;
-        asked.HostFilter = filter.Host;
-        asked.Operation = (sbyte)filter.Operation;
-        asked.PermissionType = (sbyte)filter.Permission;
+        foreach (var filter in filters)
+        {
+            var asked = request.Filters.Add();
+            asked.ResourceTypeFilter = (sbyte)filter.ResourceType;
+            asked.ResourceNameFilter = filter.ResourceName;
+            asked.PatternTypeFilter = (sbyte)filter.PatternType;
+            asked.PrincipalFilter = filter.Principal;
+            asked.HostFilter = filter.Host;
+            asked.Operation = (sbyte)filter.Operation;
+            asked.PermissionType = (sbyte)filter.Permission;
+        }
+
         var response = await ChangeAsync(
             request,
-            answer => (answer.FilterResults[0].ErrorCode, answer.FilterResults[0].ErrorMessage),
+            answer => answer.FilterResults.Select(result => (result.ErrorCode, result.ErrorMessage))
+                .FirstOrDefault(result => result.ErrorCode != ErrorCode.None),
             "ACLs",
             cancellationToken).ConfigureAwait(false);
-        return [.. response.FilterResults[0].MatchingAcls.Select(acl => new AclBinding(
+        return [.. response.FilterResults.SelectMany(result => result.MatchingAcls).Select(acl => new AclBinding(
             (AclResourceType)acl.ResourceType,
             acl.ResourceName,
             (AclPatternType)acl.PatternType,

@@ -220,27 +220,48 @@ internal sealed class TeamPlan
 
     private void PlanAcls(IReadOnlyList<AclBinding> present)
     {
-        // New ACLs come first, so that a client whose ACL is replaced is never without one. Denials are added first
-        // and removed last, or the ACLs that they override would count for a moment.
-        foreach (var some in _wanted.Acls.Except(present).OrderBy(acl => acl.Permission).Chunk(AclsAtOnceMax))
-        {
-            AddStep(
-                [.. some.Select(acl => ChangeOf(TeamChange.Add, acl))],
-                (admin, validateOnly, token) => validateOnly ? Task.CompletedTask : admin.CreateAclsAsync(some, token));
-        }
-
         // User:* is no team's own, so a file has a say only on the resources that it opens to everybody.
         var principals = _wanted.Principals.Where(principal => principal != AclBinding.Everyone).ToHashSet();
         var scopes = _wanted.Acls.Select(ScopeOf).ToHashSet();
-        foreach (var acl in present.Except(_wanted.Acls)
+
+        // New ACLs come first, so that a client whose ACL is replaced is never without one. Denials are added first
+        // and removed last, or the ACLs that they override would count for a moment.
+        var added = _wanted.Acls.Except(present).OrderBy(acl => acl.Permission).ToLookup(IsOnCluster);
+        var extra = present.Except(_wanted.Acls)
             .Where(acl => principals.Contains(acl.Principal) || scopes.Contains(ScopeOf(acl)))
-            .OrderByDescending(acl => acl.Permission))
+            .OrderByDescending(acl => acl.Permission).ToLookup(IsOnCluster);
+        foreach (var some in added[false].Chunk(AclsAtOnceMax))
         {
-            AddStep(
-                Prune(_pruning.Acls, [ChangeOf(TeamChange.Remove, acl)]),
-                (admin, validateOnly, token) =>
-                    validateOnly ? Task.CompletedTask : admin.DeleteAclsAsync(AclFilter.Exactly(acl), token));
+            Add(some);
         }
+
+        foreach (var acl in extra[false])
+        {
+            Remove([acl]);
+        }
+
+        // Changing ACLs takes Alter on the cluster, which a change of the cluster's own ACLs may take from the caller.
+        Add([.. added[true]]);
+        Remove([.. extra[true]]);
+        if (_pruning.Acls && extra[true].Any() && added[true].Any(
+            acl => acl is { Permission: AclPermissionType.Deny, Operation: AclOperation.Alter or AclOperation.All }))
+        {
+            Problems.Add(
+                "a new denial of Alter on the cluster could keep you from removing the cluster's other ACLs: apply the "
+                + "file without --prune acls first");
+        }
+
+        void Add(AclBinding[] acls) => AddStep(
+            [.. acls.Select(acl => ChangeOf(TeamChange.Add, acl))],
+            (admin, validateOnly, token) => validateOnly ? Task.CompletedTask : admin.CreateAclsAsync(acls, token));
+
+        void Remove(AclBinding[] acls) => AddStep(
+            Prune(_pruning.Acls, acls.Select(acl => ChangeOf(TeamChange.Remove, acl))),
+            (admin, validateOnly, token) => validateOnly
+                ? Task.CompletedTask
+                : admin.DeleteAclsTogetherAsync(acls.Select(AclFilter.Exactly), token));
+
+        static bool IsOnCluster(AclBinding acl) => acl.ResourceType == AclResourceType.Cluster;
 
         static (string, AclResourceType, AclPatternType, string) ScopeOf(AclBinding acl) =>
             (acl.Principal, acl.ResourceType, acl.PatternType, acl.ResourceName);

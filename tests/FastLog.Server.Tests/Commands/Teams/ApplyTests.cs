@@ -161,6 +161,27 @@ public sealed class ApplyTests
         Assert.Equal((isApplied, isApplied ? 0 : 1), (result.Executed, result.Problems.Count));
     }
 
+    [Fact]
+    public async Task A_user_can_prune_its_own_right_to_change_ACLs_with_the_others()
+    {
+        await using var broker = await SecuredBroker.StartAsync();
+        await using var root = new AdminClient(broker.OptionsOf("root"));
+        await using var bob = new AdminClient(broker.OptionsOf("bob"));
+        await ApplyAsync(root, """
+            acls:
+              - { principal: bob, resource: cluster, operations: [Alter, IdempotentWrite] }
+              - { principal: bob, resource: transactionalId, name: t, operations: Write }
+              - { principal: bob, resource: topic, name: t, operations: Read, permission: deny }
+            """);
+        const string Denial = "acls: [{ principal: bob, resource: cluster, operations: Alter, permission: deny }]";
+        Assert.True(await ApplyAsync(bob, Denial, new(Acls: true)) is { Executed: false, Problems.Count: 1 });
+
+        var result = await ApplyAsync(bob, "acls: [{ principal: bob, operations: [] }]", new(Acls: true));
+
+        Assert.Empty(result.Problems);
+        Assert.Empty(await root.DescribeAclsAsync(new()));
+    }
+
     private static Task<TeamApply> ApplyAsync(
         AdminClient admin, string text, Pruning? pruning = null, bool execute = true) =>
         TeamApply.RunAsync(admin, TeamFile.Parse(text), pruning ?? new(), execute, Wait.Timeout());
