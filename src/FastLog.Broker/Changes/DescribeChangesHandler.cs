@@ -23,6 +23,7 @@ internal sealed class DescribeChangesHandler(IBrokerView broker)
         && Is(wanted.Kind, change.Kind)
         && (Is(wanted.User, change.Author.User) || change.Author.User == $"User:{wanted.User}")
         && ((Is(wanted.ResourceType, change.ResourceType) && Is(wanted.Resource, change.Resource))
+            || (wanted.ResourceType == change.ResourceType && change.IsOfAclOver(wanted.Resource))
             || (change.Topic.Length > 0
                 && Is(wanted.ResourceType, Change.TopicType)
                 && Is(wanted.Resource, change.Topic)));

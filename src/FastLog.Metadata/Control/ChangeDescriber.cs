@@ -35,11 +35,12 @@ internal sealed class ChangeDescriber(MetadataImage image, Author author)
         return
         [
             .. all.Select(record => Describe(record, partitions)).OfType<Change>()
-                .GroupBy(one => (one.Kind, one.ResourceType, one.Resource, IsAcl(one) ? one.Details[0] : ""))
+                .GroupBy(one => (one.Kind, one.ResourceType, one.Resource, AclOf(one)))
                 .Select(same => same.First() with { Details = [.. same.SelectMany(one => one.Details).Distinct()] }),
         ];
 
-        static bool IsAcl(Change change) => change.Kind is AclCreated or AclDeleted;
+        static string AclOf(Change change) =>
+            change.Kind is AclCreated or AclDeleted ? string.Join('\n', change.Details) : "";
     }
 
     private static string Word<T>(T value)
@@ -48,12 +49,12 @@ internal sealed class ChangeDescriber(MetadataImage image, Author author)
     private static Change OfAcl(string kind, AccessControlEntryRecord record)
     {
         var acl = AclImage.ToBinding(record);
-        var prefix = acl.PatternType == AclPatternType.Prefixed ? ", by prefix" : "";
+        var what = $"{Word(acl.Permission)} {acl.Principal} to {Word(acl.Operation)} from {acl.Host}";
         return new(
             kind,
             Word(acl.ResourceType),
             acl.ResourceName,
-            [$"{Word(acl.Permission)} {acl.Principal} to {Word(acl.Operation)} from {acl.Host}{prefix}"]);
+            acl.PatternType == AclPatternType.Prefixed ? [what, Change.ByPrefix] : [what]);
     }
 
     // The user without a name holds a secret of the cluster.

@@ -1,5 +1,6 @@
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Security.Authorization;
 using FastLog.Security.Properties;
 
 namespace FastLog.Metadata.Images;
@@ -16,6 +17,10 @@ public sealed record Change(string Kind, string ResourceType, string Resource, I
 
     /// <summary>The resource type of groups.</summary>
     public const string GroupType = "group";
+
+    /// <summary>The second detail of a prefixed ACL. The end of the first one is cut off if a principal is long.
+    /// </summary>
+    internal const string ByPrefix = "by prefix";
 
     private const short Version = 0;
     private const int TextCharsMax = 255;
@@ -82,6 +87,12 @@ public sealed record Change(string Kind, string ResourceType, string Resource, I
         TimeMs = timeMs,
         FirstTimeMs = timeMs,
     };
+
+    /// <summary>Whether it is about an ACL whose prefix or wildcard covers a name.</summary>
+    public bool IsOfAclOver(string name) => Kind is ChangeKinds.AclCreated or ChangeKinds.AclDeleted
+        && (Details is [_, ByPrefix]
+            ? name.StartsWith(Resource, StringComparison.Ordinal)
+            : Resource == AclBinding.Wildcard);
 
     /// <summary>The entry as a line of the node's log.</summary>
     public override string ToString() =>

@@ -45,7 +45,7 @@ public sealed class ChangeDescriberTests
                 AclPermissionType.Deny)));
 
         Assert.Equal(
-            ["acl-deleted group shop.: deny User:a to read from *, by prefix"],
+            ["acl-deleted group shop.: deny User:a to read from *; by prefix"],
             Make(new RemoveAccessControlEntryRecord { Id = id }));
     }
 
