@@ -73,7 +73,8 @@ internal sealed record Completions(IEnumerable<(string Word, string? Description
     private static Completions OfValue(Command command, Symbol symbol) =>
         (command.Parents.FirstOrDefault()?.Name, command.Name, symbol.Name) switch
         {
-            (_, _, "topic" or "--topic") or ("topic", not "create", "name") => new([], NameKind.Topic),
+            (_, _, "topic" or "--topic") or ("topic", not ("create" or "undelete" or "purge"), "name") =>
+                new([], NameKind.Topic),
             (_, _, "group" or "--group" or "--ignore-group") => new([], NameKind.Group),
             (_, not "create", "mirror") => new([], NameKind.Mirror),
             (_, _, "table") => new([], NameKind.Table),

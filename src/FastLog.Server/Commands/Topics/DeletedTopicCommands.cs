@@ -103,7 +103,7 @@ internal static class DeletedTopicCommands
     }
 
     private static Argument<string> Name() =>
-        new("deleted") { Description = "The name that the topic had.", HelpName = "NAME" };
+        new("name") { Description = "The name that the topic had.", HelpName = "NAME" };
 
     private static Option<string?> Id() => new("--id")
     {

@@ -24,6 +24,8 @@ public sealed class CompletionsTests
     [InlineData("group describe", "Group")]
     [InlineData("bench produce --profile", "Profile")]
     [InlineData("topic create", "None")]
+    [InlineData("topic undelete", "None")]
+    [InlineData("topic purge", "None")]
     [InlineData("produce t", "None")]
     [InlineData("user delete", "None")]
     public void Names_are_looked_up_where_an_existing_one_belongs(string before, string kind) =>

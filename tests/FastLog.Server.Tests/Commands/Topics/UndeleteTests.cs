@@ -11,6 +11,11 @@ namespace FastLog.Server.Tests.Commands.Topics;
 public sealed class UndeleteTests
 {
     [Fact]
+    public void The_usage_asks_for_a_name() => Assert.All(
+        [DeletedTopicCommands.Undelete(), DeletedTopicCommands.Purge()],
+        command => Assert.Equal("name", Assert.Single(command.Arguments).Name));
+
+    [Fact]
     public async Task An_interrupted_question_is_a_failure()
     {
         var run = Confirmation.FailIfInterrupted((_, token) => Task.FromCanceled<int>(token));
