@@ -50,7 +50,7 @@ public readonly record struct RequestHeader(short ApiKey, short ApiVersion, int 
         Protocol.ApiKey.Fetch or Protocol.ApiKey.OffsetForLeaderEpoch =>
             ClientId?.StartsWith("broker-", StringComparison.Ordinal) == true,
         Protocol.ApiKey.AlterPartition or Protocol.ApiKey.AssignReplicasToDirs => true,
-        Protocol.ApiKey.WriteTxnMarkers => true,
+        Protocol.ApiKey.WriteTxnMarkers or Protocol.ApiKey.AlterDeletedTopic => true,
         >= Protocol.ApiKey.InitializeShareGroupState and <= Protocol.ApiKey.ReadShareGroupStateSummary => true,
         _ => false,
     };

@@ -127,6 +127,34 @@ public sealed class UndeleteTests
         Assert.Equal(expected, Restore(name).ErrorCode);
     }
 
+    [Fact]
+    public void The_largest_new_topic_comes_back_whatever_the_memory_of_the_controller()
+    {
+        const int SegmentBytesMin = 8 << 20;
+        const int Count = ControllerState.PartitionsPerRequestMax;
+        var id = _cluster.Create(new() { Name = "wide", PartitionsCount = Count, ReplicationFactor = 3 }).TopicId;
+        Delete("wide");
+        var copies = Image.Brokers.ToArray().Select(broker => new AlterDeletedTopicRequest.ReplicaData
+        {
+            BrokerId = broker.Id,
+            BrokerEpoch = broker.Epoch,
+            DirectoryId = broker.LogDirectoryIds[0],
+        }).ToList();
+        var request = new AlterDeletedTopicRequest { TopicId = id };
+        for (var index = 0; index < Count; index++)
+        {
+            request.Partitions.Add().Replicas.AddRange(copies);
+        }
+
+        var records = _cluster.State.AlterDeletedTopic(Image, request).Records;
+        _cluster.Apply(records);
+
+        // The request has 40,000 elements, and a node with 512 MiB takes fewer from a client.
+        Assert.True(new RequestHeader(ApiKey.AlterDeletedTopic, 0, 1, "any").IsBetweenNodes());
+        Assert.InRange(MetadataCodec.Encode([.. records]).Sum(value => value.Length), Count, SegmentBytesMin / 4);
+        Assert.Equal(Count, Image.FindTopic("wide")!.PartitionsCount);
+    }
+
     private void Delete(string name = "t") => _cluster.Apply(_cluster.State
         .DeleteTopics(Image, [new(name, Guid.Empty)], null, unixMs: 1, _cluster.State.KeepingMsIn(Image, _ => true))
         .Records);
