@@ -77,12 +77,13 @@ internal static class TeamFileReader
             throw entry.Require("name").Fault($"the cluster's name is always {AclBinding.ClusterName}");
         }
 
+        // Brokers store even an empty host, and an export of it must be read back.
         var acl = new AclBinding(
             type,
             name,
             entry["pattern"] is { } pattern ? ReadChoice(pattern, AclPatternType.Literal) : AclPatternType.Literal,
             principal,
-            entry["host"] is { } host ? ReadName(host) : AclBinding.Wildcard,
+            entry["host"] is not { } host ? AclBinding.Wildcard : host.Text.Length == 0 ? "" : ReadName(host),
             AclOperation.All,
             entry["permission"] is { } given ? ReadChoice(given, AclPermissionType.Deny) : AclPermissionType.Allow);
         return [.. operations.Select(operation => acl with { Operation = ReadChoice(operation, AclOperation.All) })];
@@ -91,7 +92,7 @@ internal static class TeamFileReader
     private static string ReadPrincipal(YamlValue entry)
     {
         var text = ReadName(entry.Require("principal"));
-        return (KafkaPrincipal.Parse(text) ?? KafkaPrincipal.User(text)).ToString();
+        return text.Contains(':', StringComparison.Ordinal) ? text : KafkaPrincipal.User(text).ToString();
     }
 
     private static ClientQuota ReadQuota(YamlValue entry)

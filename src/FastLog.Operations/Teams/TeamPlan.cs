@@ -230,6 +230,7 @@ internal sealed class TeamPlan
         var extra = present.Except(_wanted.Acls)
             .Where(acl => principals.Contains(acl.Principal) || scopes.Contains(ScopeOf(acl)))
             .OrderByDescending(acl => acl.Permission).ToLookup(IsOnCluster);
+        Problems.AddRange(added.SelectMany(acls => acls).Select(AclMistakes.Find).OfType<string>().Distinct());
         foreach (var some in added[false].Chunk(AclsAtOnceMax))
         {
             Add(some);

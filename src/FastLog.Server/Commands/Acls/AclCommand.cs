@@ -1,4 +1,5 @@
 using System.CommandLine;
+using FastLog.Operations;
 
 namespace FastLog.Server.Commands.Acls;
 
@@ -48,6 +49,11 @@ internal static class AclCommand
             await using var admin = address.Connect(parsed);
             var existing = await admin.DescribeAclsAsync(new(), cancellationToken).ConfigureAwait(false);
             acls = [.. acls.Except(existing)];
+            if (acls.Select(AclMistakes.Find).OfType<string>().FirstOrDefault() is { } mistake)
+            {
+                throw new FormatException(mistake);
+            }
+
             if (parsed.GetValue(execute) && acls.Count > 0)
             {
                 await admin.CreateAclsAsync(acls, cancellationToken).ConfigureAwait(false);

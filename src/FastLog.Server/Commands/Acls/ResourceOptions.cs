@@ -18,7 +18,7 @@ internal sealed class ResourceOptions
     private readonly Option<bool> _cluster = new("--cluster") { Description = "The cluster itself." };
     private readonly Option<bool> _prefixed = new("--prefixed")
     {
-        Description = "Treat the names as prefixes. The name * alone matches all resources of its type.",
+        Description = "Treat the names as prefixes. Without this, the name * matches all resources of its type.",
     };
 
     /// <summary>Gives a command the options.</summary>
