@@ -68,6 +68,19 @@ public sealed class DiskDevice
     /// <summary>How the commits have lately loaded the device.</summary>
     public CommitLoad CommitLoad => Read(static device => device._commitLoad);
 
+    /// <inheritdoc cref="DiskSettings.HasHistory"/>
+    public bool HasHistory
+    {
+        get => Read(static device => device._settings.HasHistory);
+        set
+        {
+            lock (_lock)
+            {
+                _settings = _settings with { HasHistory = value };
+            }
+        }
+    }
+
     /// <summary>The backlog of each class, as it was last noted.</summary>
     public Backlog[] Backlogs => Read(static device => device._backlogs.ToArray());
 

@@ -76,6 +76,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
             OpenFiles = openFiles,
             Writeback = new Writeback(Disk, options.WritebackStepBytes, Fail),
         };
+        Disk.Device.HasHistory = _resources.TailCache?.History is not null;
         Checkpoints = new DirectoryCheckpoints(path, _resources);
         DiskLimit = new KnownDiskLimit(new DiskLimitFile(files, path), Disk.Device);
         Kept = new KeptLogs(path, _resources);

@@ -81,12 +81,7 @@ public sealed record LogDirectoryOptions
     /// <summary>What the device's plan starts with. A node tells its bound on latency later, as that can change.
     /// </summary>
     internal DiskSettings DiskSettings =>
-        DiskSettings.Default with
-        {
-            Scale = PlannerScale,
-            DirectBytesPerSecondMin = DirectBytesPerSecondMin,
-            HasHistory = HistoryBytes > 0,
-        };
+        DiskSettings.Default with { Scale = PlannerScale, DirectBytesPerSecondMin = DirectBytesPerSecondMin };
 
     /// <summary>
     /// num.sync.threads.per.data.dir: how many threads sync the files of a group commit where the kernel has no

@@ -137,6 +137,21 @@ public sealed class TailCacheTests
         Assert.Equal(TestBatches.Stored(Batch, 0, 0), Assert.Single(stand.ReadAll()));
     }
 
+    [Theory]
+    [InlineData(1 << 20, true)]
+    [InlineData(0, false)]
+    public void The_disk_is_planned_with_history_only_if_there_is_one(int bufferBytes, bool hasHistory)
+    {
+        var stand = new LogStand(options: LogStand.Options with
+        {
+            AppendBufferBytes = bufferBytes,
+            HistoryBytes = 1 << 20,
+            HistorySource = new ModelPages(_ => { }),
+        });
+
+        Assert.Equal(hasHistory, stand.Directory.Disk.Device.HasHistory);
+    }
+
     [Fact]
     public void History_outlasts_a_pause_of_the_producer()
     {
