@@ -21,14 +21,15 @@ public static class FormatFile
     private const int OverlapVersion = 3;
 
     /// <summary>Checks that this release can read a directory. One without the file has version 1.</summary>
+    /// <returns>The directory's version.</returns>
     /// <exception cref="LogDirectoryException">A newer release wrote it.</exception>
     /// <exception cref="CheckpointFormatException">The file names no version.</exception>
-    public static void Check(IFileSystem files, string directory)
+    public static int Check(IFileSystem files, string directory)
     {
         var path = Path.Combine(directory, Name);
         if (new CheckedText(files, path).Read() is not { } text)
         {
-            return;
+            return CurrentVersion;
         }
 
         if (!int.TryParse(ValueOf(Key, text), CultureInfo.InvariantCulture, out var version) || version < 1)
@@ -44,6 +45,8 @@ public static class FormatFile
                 $"has data format {version}, and this release of FastLog reads formats up to {OverlapVersion}; "
                 + "install the newer release again, or restore a backup from before the upgrade");
         }
+
+        return version;
     }
 
     /// <summary>Writes the file where it, or its checksum, is missing. The caller holds the directory's lock.</summary>

@@ -13,6 +13,7 @@ public static class LogVerifier
     /// <param name="directory">The directory.</param>
     /// <param name="report">Called with each finding.</param>
     /// <exception cref="DirectoryNotFoundException">There is no such directory.</exception>
+    /// <exception cref="LogDirectoryException">A newer release wrote it.</exception>
     /// <exception cref="DiskException">The disk failed.</exception>
     public static VerificationSummary Verify(IFileSystem files, string directory, Action<Finding> report)
     {
@@ -41,6 +42,7 @@ public static class LogVerifier
 
     private static void VerifyDirectory(IFileSystem files, string directory, FindingSink sink)
     {
+        VerifyFormat(files, directory, sink);
         HomeCheckpoints home = HomeCheckpoints.Read(files, directory, sink);
         JournalCheck.Run(files, directory, sink);
         int removedCount = 0;
@@ -70,6 +72,28 @@ public static class LogVerifier
             new MetadataSnapshotCheck(files, bootstrap, sink, records).Run();
         }
         home.ReportUnknown();
+    }
+
+    private static void VerifyFormat(IFileSystem files, string directory, FindingSink sink)
+    {
+        try
+        {
+            if (FormatFile.Check(files, directory) is > FormatFile.CurrentVersion and var version)
+            {
+                sink.Note(
+                    directory,
+                    $"has data format {version}, as while a node runs or after a crash. Earlier releases may refuse it "
+                    + "until this one has stopped cleanly");
+            }
+        }
+        catch (CheckpointFormatException damage)
+        {
+            sink.Error(damage.Path, -1, damage.Problem);
+        }
+        catch (DiskException failure) when (failure.IsRefused)
+        {
+            sink.Warning(failure.Path, -1, $"was not checked: {failure.Message}");
+        }
     }
 
     // A broker at work may replace or remove files between the look at one and the look at another, so in its directory

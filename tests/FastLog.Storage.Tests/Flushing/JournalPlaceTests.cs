@@ -42,7 +42,10 @@ public sealed class JournalPlaceTests
         var stand = Commit(Fast);
         Assert.StartsWith("version=3\njournal=", new SideFile(_disk, FormatPath).ReadText());
         FormatFile.Check(_disk, stand.RootPath);
-        LogVerifier.Verify(_disk, stand.RootPath, finding => Assert.Fail(finding.Problem));
+        List<Finding> findings = [];
+        LogVerifier.Verify(_disk, stand.RootPath, findings.Add);
+        Assert.Equal(FindingSeverity.Note, Assert.Single(findings).Severity);
+        Assert.StartsWith("has data format 3", findings[0].Problem, StringComparison.Ordinal);
 
         await stand.Directory.DisposeAsync();
 

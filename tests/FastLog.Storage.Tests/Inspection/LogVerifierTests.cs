@@ -20,6 +20,20 @@ public sealed class LogVerifierTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task A_format_that_a_node_would_refuse_is_not_sound()
+    {
+        var stand = await VerifiedLog.WriteAsync();
+        var path = Path.Combine(stand.RootPath, "fastlog-format");
+
+        VerifiedLog.Write(stand, path, "version=\n"u8);
+        var (summary, findings) = VerifiedLog.Verify(stand);
+        Assert.Equal((false, path), (summary.IsSound, Assert.Single(findings).Path));
+
+        VerifiedLog.Write(stand, path, "version=99\n"u8);
+        Assert.Throws<LogDirectoryException>(() => VerifiedLog.Verify(stand));
+    }
+
+    [Fact]
     public async Task Every_flipped_bit_of_a_log_is_found()
     {
         int seed = TestSeed.Value;

@@ -261,7 +261,7 @@ public sealed class GatheringTests(ITestOutputHelper output)
             stand.Flush();
             List<Finding> findings = [];
             LogVerifier.Verify(stand.Files, stand.RootPath, findings.Add);
-            Assert.Empty(findings);
+            Assert.StartsWith("has data format 3", Assert.Single(findings).Problem, StringComparison.Ordinal);
             stand.Directory.WriteBehind();
             stand.Directory.WriteBehind();
         }
