@@ -93,6 +93,7 @@ internal static class KeyReference
     private static string DefaultOf(ConfigDefinition key) => key switch
     {
         { BrokerKey: { } brokerKey } => $"the node's `{brokerKey}`",
+        { Name: "log.append.history.bytes" } => "follows the memory",
         { Default: null or "" } => "",
         _ => $"`{key.Default}`",
     };
