@@ -38,8 +38,9 @@ internal sealed record MoveRequest(
     bool Undoes = false);
 
 /// <summary>The reassignment that this user began last, with the first reason why a part of it failed, and the broker
-/// that it cordoned.</summary>
-internal sealed record LastMove(bool Running, int Partitions, int Failed, long CopyBytes, string? Error, int? Cordoned);
+/// that it cordoned. If it was 'interrupted', any of its partitions may or may not have moved.</summary>
+internal sealed record LastMove(
+    bool Running, int Partitions, int Failed, long CopyBytes, string? Error, int? Cordoned, bool Interrupted);
 
 /// <summary>The partitions that are moving, whoever moves them, and what they still have to copy. The forecast comes
 /// from the requests of the last 30 seconds, and is null until they have seen progress.</summary>
@@ -75,7 +76,8 @@ internal static class MoveApi
             failed.Count,
             BytesOf(last.Moves),
             last.Error ?? failed.Select(one => $"{one.Topic}-{one.Partition}: {last.ErrorOf(one)}").FirstOrDefault(),
-            last.Cordoned);
+            last.Cordoned,
+            Interrupted: last.Error is not null);
         var forecast = session.CopyRate.Add(Environment.TickCount64, BytesOf(moving));
         return new(query.Cut(moving.Partitions, move => move.Topic), BytesOf(moving), lastMove, forecast);
 

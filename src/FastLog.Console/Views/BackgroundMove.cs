@@ -27,24 +27,27 @@ internal sealed class BackgroundMove(ClientOptions options, string user, LastMov
         _isRunning = true;
         var admin = new AdminClient(options);
         var run = new MoveRun(admin, request.ThrottleBytesPerSecond);
+        int? drained = request.Drains is { } id && !request.Undoes && DrainCordon.IsWanted(plan, id) ? id : null;
         try
         {
             if (request.Undoes && before?.Cordoned is { } cordoned)
             {
                 await TryCordonAsync(admin, cordoned, isCordoned: false, stopping);
             }
-            else if (request.Drains is { } drained && DrainCordon.IsWanted(plan, drained))
+            else if (drained is not null)
             {
-                await TryCordonAsync(admin, drained, isCordoned: true, stopping);
+                await TryCordonAsync(admin, drained.Value, isCordoned: true, stopping);
                 lastMoves.Change(user, last => last! with { Cordoned = drained });
             }
 
             _ = FinishAsync(admin, run, await run.BeginAsync(plan, stopping), stopping);
         }
-        catch
+        catch (Exception e)
         {
+            // A request that got no answer may have taken effect, so a failed drain counts as one that has cordoned.
             _isRunning = false;
-            lastMoves.Change(user, _ => before);
+            lastMoves.Change(
+                user, _ => drained is null ? before : new(false, plan, e.Message) { Cordoned = drained });
             await admin.DisposeAsync();
             throw;
         }

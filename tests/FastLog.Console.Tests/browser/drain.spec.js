@@ -29,6 +29,33 @@ test("a cancelled drain says who cancelled it, and that its broker is still cord
   await first.api("DELETE", "topics/archive");
 });
 
+test("a drain that fails after it has cordoned says so, and has a way back", async ({ page, user }) => {
+  await finish(first.client("topic", "create", "stuck", "--replica-assignment", "3"));
+  await page.goto(`${first.url}#/reassignments?plan=drain&broker=3`);
+  // The brokers refuse a throttle for this replica, which is the step after the cordon.
+  await page.route("**/api/v1/reassignments*", (route) =>
+    route.continue({
+      postData: route
+        .request()
+        .postData()
+        ?.replace(/(?<="newReplicas":\[)\d+/, "-1"),
+    }),
+  );
+  await user.click("Start");
+  await user.submit({ "Throttle in MiB/s": 1 });
+  await expect(user.dialog.getByRole("alert")).toContainText("throttled.replicas");
+  await user.click("Close");
+  await user.sees("Broker 3 is still cordoned");
+
+  await user.click("Reassignments");
+  await user.sees(/was interrupted: .*throttled\.replicas.*Broker 3 is still cordoned/);
+  await user.click("Plan the way back");
+  await user.sees(/Broker 3 is still cordoned.*Nothing needs to move/);
+  await user.act("Uncordon");
+  await expect.poll(isCordoned).toBe(false);
+  await first.api("DELETE", "topics/stuck");
+});
+
 test("a drain that leaves a replica says so, before and after", async ({ page, user }) => {
   await finish(first.client("topic", "create", "narrow", "--replica-assignment", Array(12).fill(3).join()));
   await finish(first.client("topic", "create", "wide", "--replica-assignment", "1:2:3"));

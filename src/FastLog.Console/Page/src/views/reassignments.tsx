@@ -27,6 +27,7 @@ type LastMove = {
   copyBytes: number;
   error: string | null;
   cordoned: number | null;
+  interrupted: boolean;
 };
 type Forecast = { bytesPerSecond: number; leftMs: number };
 
@@ -79,6 +80,7 @@ function Preview() {
       {({ partitions, brokers }) => (
         <>
           <Blocked partitions={partitions} />
+          <LeftCordoned />
           <Card title="Preview" tools={<Start planned={partitions} />}>
             <LongTable
               label="Planned moves"
@@ -126,6 +128,12 @@ function StillCordoned({ id }: { id: number }) {
       <Cordon id={id} cordoned />
     </div>
   );
+}
+
+/** A drain that fails leaves the user at its preview, and its way back may have nothing to move. */
+function LeftCordoned() {
+  const last = useApi<{ last: LastMove | null }>("reassignments").data?.last;
+  return last && !last.running && last.cordoned !== null ? <StillCordoned id={last.cordoned} /> : null;
 }
 
 function Start({ planned }: { planned: Move[] }) {
@@ -189,8 +197,9 @@ function Progress() {
           {last && !last.running && (
             <div class={last.error ? "notice warn" : "notice good"}>
               <p>
-                The last reassignment moved {count(last.partitions - last.failed)} of{" "}
-                {plural(last.partitions, "partition")}. {last.error}
+                {last.interrupted
+                  ? `The last reassignment was interrupted: ${last.error}`
+                  : `The last reassignment moved ${count(last.partitions - last.failed)} of ${plural(last.partitions, "partition")}. ${last.error ?? ""}`}
               </p>
               {last.failed < last.partitions && (
                 <a class="button" href={link("reassignments", { plan: "undo" })}>
