@@ -66,7 +66,7 @@ public sealed class BrokerMetrics : IDisposable
             ShareMetrics.Attach(coordination, clients.Coordinators.Shares);
             Attach(meter, clients.Counts);
             QuotaMetrics.Attach(meter, clients.Counts.Quotas);
-            MirrorMetrics.Attach(meter, node.Mirrors!);
+            MirrorMetrics.Attach(meter, node.Mirrors!, node.NodeId, time);
             CapacityMetrics.Attach(meter, clients.Capacity.Monitor);
             clients.Syncs.Attach(meter);
             clients.Racks?.Attach(meter);

@@ -8,19 +8,17 @@ namespace FastLog.Broker.Mirrors;
 /// <summary>The instruments of the mirrored partitions that a broker leads.</summary>
 internal static class MirrorMetrics
 {
-    public static void Attach(Meter meter, BrokerMirrors mirrors)
+    public static void Attach(Meter meter, BrokerMirrors mirrors, int nodeId, TimeProvider time)
     {
+        var lags = new MirrorLags(nodeId);
         meter.CreateObservableGauge(
             "fastlog.mirror.lag.records",
-            () => ByTopic(
-                mirrors,
-                one => one.SourceEndOffset >= 0,
-                all => all.Sum(one => Math.Max(0, one.SourceEndOffset - one.EndOffset))),
+            () => lags.InRecords(mirrors.Describe(new())),
             null,
-            "Lag of the mirror in offsets, as of the last fetch from the source.");
+            "Lag of the mirror in offsets, as of the last fetch from the source; NaN while it is not known.");
         meter.CreateObservableGauge(
             "fastlog.mirror.lag",
-            () => ByTopic(mirrors, one => one.LagMs >= 0, all => all.Max(one => one.LagMs) / 1000.0),
+            () => lags.InSeconds(mirrors.Describe(new()), (long)time.GetElapsedTime(0).TotalMilliseconds),
             "s",
             "Time since the copy was last known to be complete, in the partition that is furthest behind.");
         meter.CreateObservableGauge(
@@ -46,15 +44,6 @@ internal static class MirrorMetrics
         from partition in topic.Partitions
         where partition is { IsLeader: true, State: not (sbyte)MirrorState.Switched }
         select (topic, partition);
-
-    // What is not known has no series: a zero would say that nothing is behind.
-    private static IEnumerable<Measurement<T>> ByTopic<T>(
-        BrokerMirrors mirrors, Func<PartitionData, bool> isKnown, Func<IEnumerable<PartitionData>, T> measure)
-        where T : struct =>
-        from partition in Led(mirrors)
-        where isKnown(partition.Data)
-        group partition.Data by (partition.Topic.Mirror, partition.Topic.Name) into topic
-        select new Measurement<T>(measure(topic), Label("mirror", topic.Key.Mirror), Label("topic", topic.Key.Name));
 
     private static KeyValuePair<string, object?> Label(string name, string value) => new(name, value);
 }
