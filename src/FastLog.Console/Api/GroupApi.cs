@@ -46,9 +46,10 @@ internal sealed record LagRow(
     long? InFlight,
     long? Uncommitted);
 
-/// <summary>What a share group does. The totals count from when each leader began to serve its partition.</summary>
+/// <summary>What a share group does. The totals count from when each leader began to serve its partition. They
+/// are partial while a leader does not answer.</summary>
 internal sealed record QueueState(
-    long InFlight, long DeadLettersWaiting, long Accepted, long Redelivered, long Archived);
+    long InFlight, long DeadLettersWaiting, long Accepted, long Redelivered, long Archived, bool IsPartial);
 
 /// <summary>A group with a page of its partitions, and its lag in the last hour. The samples from before it was
 /// first asked for name no partitions. 'queue' is null unless a FastLog broker serves it as a share group.</summary>
@@ -169,7 +170,7 @@ internal static class GroupApi
         // The past is asked for once, and records in flight each time.
         var asking = afterMs == 0 || lag.Group.Type == "share"
             ? ReadActivityAsync(session.Admin, id, cancellationToken)
-            : Task.FromResult<List<GroupActivity>>([]);
+            : Task.FromResult<(List<GroupActivity> Told, bool IsPartial)>(([], false));
         var page = query.Cut(Sort(lag.Partitions, sort), partition => partition.Partition.ToString());
         // Kafka and older releases report no ages, so their records are read.
         var unread = page.Items.Where(item => item is { Lag: > 0, Committed: >= 0, End: not null, BehindMs: null })
@@ -183,7 +184,7 @@ internal static class GroupApi
         var heads = await Optional.ReadAsync(
             token => RecordRanges.HeadsAsync(options, unread, 1, token), cancellationToken);
         var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-        var told = await asking;
+        var (told, isPartial) = await asking;
         var queues = told.SelectMany(activity => activity.Queues).DistinctBy(queue => queue.Partition)
             .ToDictionary(queue => queue.Partition);
         var history = LagHistory.Join(lag, told.SelectMany(activity => activity.Lags), session.Lags.Watch(lag, nowMs));
@@ -206,7 +207,8 @@ internal static class GroupApi
                 queues.Values.Sum(queue => queue.DeadLettersWaiting),
                 queues.Values.Sum(queue => queue.Accepted),
                 queues.Values.Sum(queue => queue.Redelivered),
-                queues.Values.Sum(queue => queue.Archived)),
+                queues.Values.Sum(queue => queue.Archived),
+                isPartial || lag.Partitions.Any(one => one.End is null)),
             report.CoordinatorId,
             lag.Group.ProtocolType,
             lag.Group.Assignor,
@@ -306,11 +308,16 @@ internal static class GroupApi
     };
 
     // Every broker may have a part: coordinators move, and a share group's partitions have several leaders.
-    private static async Task<List<GroupActivity>> ReadActivityAsync(
-        AdminClient admin, string id, CancellationToken cancellationToken) => await Optional.FromBrokersAsync(
-        (await admin.DescribeClusterAsync(cancellationToken)).Brokers.Select(broker => broker.NodeId),
-        (broker, token) => admin.DescribeGroupActivityAsync(id, broker, token),
-        cancellationToken);
+    private static async Task<(List<GroupActivity> Told, bool IsPartial)> ReadActivityAsync(
+        AdminClient admin, string id, CancellationToken cancellationToken)
+    {
+        var brokers = (await admin.DescribeClusterAsync(cancellationToken)).Brokers;
+        var told = await Optional.FromBrokersAsync(
+            brokers.Select(broker => broker.NodeId),
+            (broker, token) => admin.DescribeGroupActivityAsync(id, broker, token),
+            cancellationToken);
+        return (told, told.Count < brokers.Count);
+    }
 
     private static IEnumerable<GroupFinding> FindingsOf(GroupReport report) =>
         report.Findings.Select(finding => new GroupFinding(report.Lag.Group.GroupId, finding.Reason, finding.Advice));
@@ -325,6 +332,6 @@ internal static class GroupApi
         lag.Group.Members.Count,
         [.. lag.Partitions.Select(partition => partition.Partition.Topic).Distinct()],
         lag.Total,
-        lag.Partitions.Count(partition => partition is { Problem: not null, Lag: null }),
+        lag.Partitions.Count(partition => partition.IsMissing),
         GroupStanding.Of(lag.Partitions, lag.Group.State).With(outlook));
 }

@@ -34,8 +34,9 @@ internal sealed record PartitionRow(
 /// in-sync replicas do not show it yet.</summary>
 internal sealed record TopicState(TopicRow Topic, Paged<PartitionRow> Partitions, IReadOnlyList<int> Silent);
 
-/// <summary>A group that reads a topic, and its lag in that topic; null when it is not known.</summary>
-internal sealed record ConsumerRow(string Id, string Type, string State, long? Lag);
+/// <summary>A group that reads a topic, and its lag in that topic; null when it is not known. It is partial if it
+/// leaves out a partition whose end is not known.</summary>
+internal sealed record ConsumerRow(string Id, string Type, string State, long? Lag, bool IsPartial);
 
 /// <summary>Topics and their partitions.</summary>
 internal static class TopicApi
@@ -141,7 +142,8 @@ internal static class TopicApi
             where surveyed.Topics.ContainsKey(topic)
             let listed = surveyed.Group
             orderby surveyed.Topics[topic] descending
-            select new ConsumerRow(listed.GroupId, listed.Type, listed.State, surveyed.Topics[topic]),
+            let isPartial = surveyed.PartialTopics.Contains(topic)
+            select new ConsumerRow(listed.GroupId, listed.Type, listed.State, surveyed.Topics[topic], isPartial),
             row => row.Id);
     }
 

@@ -24,11 +24,12 @@ internal sealed class LagHistory
     public static IEnumerable<LagSample> Join(GroupLag lag, IEnumerable<PastLag> past, IReadOnlyList<LagSample> own)
     {
         var isShared = lag.Group.Type == "share";
+        var partitionsCount = lag.Partitions.Count(one => one.Lag >= 0 || one.IsMissing);
         var totals =
             from part in past
             where own.Count == 0 || part.AtMs < own[0].AtMs
             group part by part.AtMs into parts
-            where !isShared || parts.Sum(part => part.PartitionsCount) >= lag.Partitions.Count(one => one.Lag >= 0)
+            where !isShared || parts.Sum(part => part.PartitionsCount) >= partitionsCount
             orderby parts.Key
             select new LagSample(
                 parts.Key,
@@ -52,7 +53,7 @@ internal sealed class LagHistory
 
             Add(samples, lag, nowMs);
             // The chart ends with the figure that the table shows, even when it is too early to keep another sample.
-            return lag.Total is null ? [.. samples] : [.. samples.Where(at => at.AtMs < nowMs), SampleOf(lag, nowMs)];
+            return IsWhole(lag) ? [.. samples.Where(at => at.AtMs < nowMs), SampleOf(lag, nowMs)] : [.. samples];
         }
     }
 
@@ -79,11 +80,14 @@ internal sealed class LagHistory
     private static void Add(List<LagSample> samples, GroupLag lag, long nowMs)
     {
         samples.RemoveAll(sample => nowMs - sample.AtMs > AgeMsMax);
-        if (lag.Total is not null && (samples.Count == 0 || nowMs - samples[^1].AtMs >= PeriodMsMin))
+        if (IsWhole(lag) && (samples.Count == 0 || nowMs - samples[^1].AtMs >= PeriodMsMin))
         {
             samples.Add(SampleOf(lag, nowMs));
         }
     }
+
+    // A total without some partitions would be drawn as a group that catches up.
+    private static bool IsWhole(GroupLag lag) => lag is { Total: not null, IsPartial: false };
 
     private static LagSample SampleOf(GroupLag lag, long nowMs) => new(
         nowMs,

@@ -20,6 +20,9 @@ public sealed record PartitionLag(
     /// truncation of the log it is 0.</summary>
     public long? Lag => ShareLag ?? (Committed is null ? null : UnreadCount);
 
+    /// <summary>Whether a total leaves it out, because its leader did not tell where its log ends.</summary>
+    public bool IsMissing => End is null && Lag is null;
+
     /// <summary>Whether the group is a share group, which never commits.</summary>
     internal bool IsShared { get; init; }
 
@@ -62,6 +65,9 @@ public sealed record GroupLag(GroupDescription Group, IReadOnlyList<PartitionLag
 {
     /// <summary>The sum of the lags that are known; null when none is.</summary>
     public long? Total => Partitions.Any(item => item.Lag is not null) ? Partitions.Sum(item => item.Lag) : null;
+
+    /// <summary>Whether the lag may be higher than <see cref="Total"/>.</summary>
+    public bool IsPartial => Partitions.Any(item => item.IsMissing);
 
     /// <summary>Asks for all that is needed.</summary>
     /// <exception cref="KafkaException">GroupIdNotFound, ...</exception>

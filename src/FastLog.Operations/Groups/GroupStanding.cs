@@ -134,8 +134,11 @@ public sealed record GroupStanding(long? BehindMs, long Expired, bool HasMembers
 
     private bool KnowsMore(GroupOutlook? told) => IsRebalancing && told is { UncommittedRecords: > 0 };
 
-    /// <summary>Whether good news leaves out a partition, as that of FastLog up to 0.7.0 does.</summary>
+    /// <summary>Whether good news leaves out a partition: one whose leader does not answer, or one that FastLog up to
+    /// 0.7.0 does not watch.</summary>
     private bool IsTooGood(GroupOutlook told) =>
         told.Trend is LagTrend.CaughtUp or LagTrend.KeepingUp or LagTrend.CatchingUp
-        && (BeyondEnd is not null || (Uncommitted > 0 && told.UncommittedRecords == 0));
+        && (BeyondEnd is not null
+            || (Uncommitted > 0 && told.UncommittedRecords == 0)
+            || Partitions.Any(one => one.End is null));
 }

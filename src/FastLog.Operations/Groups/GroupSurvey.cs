@@ -11,7 +11,10 @@ public sealed record SurveyedGroup(GroupListing Group, IReadOnlyDictionary<strin
     public long? Lag => GroupSurvey.Sum(Topics.Values);
 
     /// <summary>Whether the lag leaves out a partition, because its leader did not tell its end offset.</summary>
-    public bool IsPartial { get; init; }
+    public bool IsPartial => PartialTopics.Count > 0;
+
+    /// <summary>The topics of such partitions.</summary>
+    public IReadOnlyList<string> PartialTopics { get; init; } = [];
 
     /// <summary>Its lag in time, without a trend.</summary>
     internal GroupStanding Standing { get; init; } = GroupStanding.Of([], Group.State);
@@ -53,7 +56,8 @@ public static class GroupSurvey
             surveyed[index] = new(group, partitions.GroupBy(item => item.Partition.Topic, item => item.Lag)
                 .ToDictionary(topic => topic.Key, Sum))
             {
-                IsPartial = known?.TrueForAll(one => ends.ContainsKey(one.Partition)) == false,
+                PartialTopics =
+                    [.. partitions.Where(one => one.IsMissing).Select(one => one.Partition.Topic).Distinct()],
                 Standing = GroupStanding.Of(partitions, group.State),
             };
         }).ConfigureAwait(false);

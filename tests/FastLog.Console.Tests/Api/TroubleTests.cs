@@ -50,6 +50,9 @@ public sealed class TroubleTests
         Assert.Equal(503, emptying.Status);
         Assert.Equal((1, 1), ((int)group["group"]!["lag"]!, (int)group["group"]!["missing"]!));
         Assert.StartsWith(Why, (string?)group["partitions"]!["items"]![1]!["problem"], StringComparison.Ordinal);
+        Assert.Empty(group["history"]!.AsArray());
+        var consumer = (await console.GetAsync("topics/t/consumers"))["items"]![0]!;
+        Assert.Equal((1, true), ((int)consumer["lag"]!, (bool)consumer["isPartial"]!));
     }
 
     [Fact]

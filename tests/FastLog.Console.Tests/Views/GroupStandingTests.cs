@@ -28,6 +28,18 @@ public sealed class GroupStandingTests
         Assert.Equal(label, GroupStanding.Of([waiting], state).With(new(told)).Label);
     }
 
+    [Theory]
+    [InlineData(LagTrend.CaughtUp, "no trend yet")]
+    [InlineData(LagTrend.KeepingUp, "no trend yet")]
+    [InlineData(LagTrend.CatchingUp, "no trend yet")]
+    [InlineData(LagTrend.FallingBehind, "falling behind")]
+    public void Only_bad_news_counts_while_a_leader_does_not_answer(LagTrend told, string label)
+    {
+        var silent = new PartitionLag(new("orders", 1), 0, null, null);
+
+        Assert.Equal(label, GroupStanding.Of([Behind(0, 1_000), silent], "Stable").With(new(told)).Label);
+    }
+
     private static PartitionLag Behind(int partition, long ageMs) =>
         new(new("orders", partition), 0, 70, null) { Unread = new(0, 0, ageMs, false) };
 }

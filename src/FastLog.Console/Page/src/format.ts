@@ -10,6 +10,8 @@ function scaled(value: Figure, units: [string, number][]) {
 }
 
 export const count = (value: Figure) => value?.toLocaleString("en-US") ?? unknown;
+/** A sum that may leave something out. */
+export const atLeast = (value: Figure, isPartial: boolean) => (isPartial && value != null ? "≥ " : "") + count(value);
 export const plural = (value: number, noun: string) => `${count(value)} ${noun}${value === 1 ? "" : "s"}`;
 export const compact = (value: Figure) =>
   scaled(

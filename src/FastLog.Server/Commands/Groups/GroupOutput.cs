@@ -46,8 +46,8 @@ internal static class GroupOutput
         TextWriter? writer = null) =>
         CommandOutput.Write(
             groups.Select(one => new ListedLagDocument(
-                one.Group.GroupId, one.Group.ProtocolType, one.Group.State, one.Group.Type, one.Lag, one.Topics,
-                GroupStanding.Of(one).With(outlooks.GetValueOrDefault(one.Group.GroupId)))),
+                one.Group.GroupId, one.Group.ProtocolType, one.Group.State, one.Group.Type, one.Lag, one.IsPartial,
+                one.Topics, GroupStanding.Of(one).With(outlooks.GetValueOrDefault(one.Group.GroupId)))),
             isJson,
             static (listed, to) =>
             {
@@ -58,7 +58,8 @@ internal static class GroupOutput
                 {
                     var topics = string.Join(',', group.LagByTopic.Keys.Order(StringComparer.Ordinal));
                     table.Row(
-                        group.GroupId, group.Type, group.ProtocolType, group.State, group.Lag, topics,
+                        group.GroupId, group.Type, group.ProtocolType, group.State,
+                        LagText.Show(group.Lag, group.LagIsPartial), topics,
                         Age.Show(group.Standing.BehindMs ?? -1), TrendOf(group.Standing));
                 }
 
@@ -74,7 +75,7 @@ internal static class GroupOutput
         {
             to.WriteLine($"Group {ShownText.Of(document.GroupId)}   state {document.State}   type {document.Type}"
                 + $"   assignor {Or(document.Assignor)}   epoch {(document.Epoch is { } epoch ? epoch : "-")}"
-                + $"   members {document.Members.Count}   lag {(document.Lag is { } lagShown ? lagShown : "-")}"
+                + $"   members {document.Members.Count}   lag {LagText.Show(document.Lag, document.LagIsPartial)}"
                 + $"   coordinator {(document.Coordinator is { } id ? id : "-")}");
             switch (view)
             {
@@ -210,6 +211,7 @@ internal static class GroupOutput
         Known(lag.Group.Epoch),
         Known(lag.Group.AssignmentEpoch),
         lag.Total,
+        lag.IsPartial,
         [.. lag.Group.Members.Select(member => new MemberDocument(
             member.MemberId,
             member.InstanceId,
@@ -243,6 +245,7 @@ internal static class GroupOutput
         string State,
         string Type,
         long? Lag,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool LagIsPartial,
         IReadOnlyDictionary<string, long?> LagByTopic,
         GroupStanding Standing);
 
@@ -255,6 +258,7 @@ internal static class GroupOutput
         int? Epoch,
         int? AssignmentEpoch,
         long? Lag,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool LagIsPartial,
         IReadOnlyList<MemberDocument> Members,
         IReadOnlyList<LagDocument> Partitions,
         int? Coordinator,

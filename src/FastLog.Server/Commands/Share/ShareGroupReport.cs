@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using FastLog.Client;
 using FastLog.Server.Commands.Output;
 
@@ -12,6 +13,11 @@ internal sealed record ShareGroupReport(
     IReadOnlyList<ShareGroupReport.Member> Members,
     IReadOnlyList<ShareGroupReport.Progress> Partitions)
 {
+    /// <summary>Whether the lag leaves out a partition that the group has begun.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LagIsPartial =>
+        Lag is not null && Partitions.Any(item => item is { StartOffset: not null, Lag: null });
+
     public static async Task<ShareGroupReport> ReadAsync(
         AdminClient admin, string groupId, CancellationToken cancellationToken)
     {
@@ -39,7 +45,7 @@ internal sealed record ShareGroupReport(
     public void WriteTo(TextWriter to, bool showsMembers)
     {
         to.WriteLine($"Share group {ShownText.Of(GroupId)}   state {State}   epoch {Epoch}   members {Members.Count}"
-            + $"   lag {(Lag is { } lag ? lag : "-")}");
+            + $"   lag {LagText.Show(Lag, LagIsPartial)}");
         (showsMembers ? MembersTable() : PartitionsTable()).WriteTo(to, indent: "  ");
     }
 

@@ -24,7 +24,7 @@ public class GroupOutputTests
     {
         Assert.Equal(
             $"""
-            Group billing   state Stable   type consumer   assignor uniform   epoch 4   members 1   lag 10   coordinator 2
+            Group billing   state Stable   type consumer   assignor uniform   epoch 4   members 1   lag >=10   coordinator 2
               TOPIC   PARTITION  CURRENT  END  LAG  MEMBER  CLIENT  HOST       BEHIND
               orders          0       90  100   10  m-1     app     /10.0.0.1       -
               orders          1      100   60    0  -       -       -           0.0 s

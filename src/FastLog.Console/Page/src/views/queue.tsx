@@ -1,6 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
 import { apiUrl, send, useApi } from "../api";
-import { count, plural, time } from "../format";
+import { atLeast, plural, time } from "../format";
 import { Action } from "../parts/forms";
 import { Badge, Loaded, Missing, Problem, Stat } from "../parts/layout";
 import { Table } from "../parts/tables";
@@ -8,7 +8,9 @@ import { here, link, route } from "../route";
 import { rescan, type ShownRecord, useScan } from "../scan";
 import { Excerpt, idOf, linkToRecord, OpenRecord, openRecord } from "./record";
 
-export type Queue = Record<"inFlight" | "deadLettersWaiting" | "accepted" | "redelivered" | "archived", number>;
+export type Queue = Record<"inFlight" | "deadLettersWaiting" | "accepted" | "redelivered" | "archived", number> & {
+  isPartial: boolean;
+};
 type Outcome = { partition: number; offset: number; error: string | null };
 
 type Settings = { topic: string | null; kafkaFormat: boolean };
@@ -36,14 +38,14 @@ function useSent() {
 
 export const QueueFigures = (queue: Queue) => (
   <div class="stats">
-    <Stat label="In flight">{count(queue.inFlight)}</Stat>
-    <Stat label="Accepted">{count(queue.accepted)}</Stat>
-    <Stat label="Redelivered">{count(queue.redelivered)}</Stat>
+    <Stat label="In flight">{atLeast(queue.inFlight, queue.isPartial)}</Stat>
+    <Stat label="Accepted">{atLeast(queue.accepted, queue.isPartial)}</Stat>
+    <Stat label="Redelivered">{atLeast(queue.redelivered, queue.isPartial)}</Stat>
     <Stat label="Given up" href={here({ tab: "dead letters" })}>
-      {count(queue.archived)}
+      {atLeast(queue.archived, queue.isPartial)}
     </Stat>
     <Stat label="Dead letters waiting" tone={queue.deadLettersWaiting ? "warn" : undefined}>
-      {count(queue.deadLettersWaiting)}
+      {atLeast(queue.deadLettersWaiting, queue.isPartial)}
     </Stat>
   </div>
 );

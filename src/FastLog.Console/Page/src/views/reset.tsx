@@ -81,7 +81,10 @@ function Preview({ id }: { id: string }) {
   return (
     <Loaded answer={answer}>
       {({ membersCount, time: utc, partitions }) => {
-        const summary = `${plural(sum(partitions, again), "record")} will be read again, ${count(sum(partitions, skipped))} skipped`;
+        const uncommitted = partitions.filter((row) => row.currentOffset === null).length;
+        const summary =
+          `${plural(sum(partitions, again), "record")} will be read again, ${count(sum(partitions, skipped))} skipped` +
+          (uncommitted ? `, not counting ${plural(uncommitted, "partition")} without a committed offset` : "");
         return (
           <>
             {membersCount > 0 && (
@@ -117,8 +120,8 @@ function Preview({ id }: { id: string }) {
                   ],
                   ["Committed", (row) => count(row.currentOffset), "number"],
                   ["New offset", (row) => <b>{count(row.newOffset)}</b>, "number"],
-                  ["Read again", (row) => count(again(row)), "number"],
-                  ["Skipped", (row) => count(skipped(row)), "number"],
+                  ["Read again", (row) => count(row.currentOffset === null ? null : again(row)), "number"],
+                  ["Skipped", (row) => count(row.currentOffset === null ? null : skipped(row)), "number"],
                   [
                     "Actions",
                     (row) => (

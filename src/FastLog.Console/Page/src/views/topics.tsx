@@ -1,5 +1,5 @@
 import { type Paged, send, useApi } from "../api";
-import { bytes, compact, count, duration, optionalNumber, pairs, plural } from "../format";
+import { atLeast, bytes, compact, count, duration, optionalNumber, pairs, plural } from "../format";
 import { Action, Check, Field, type Values } from "../parts/forms";
 import { Badge, Card, Heading, Loaded, Replicas, Tabs } from "../parts/layout";
 import { type Column, Filter, List, PagedTable, Table } from "../parts/tables";
@@ -25,7 +25,7 @@ type TopicRow = Troubles & {
   mirror?: MirrorStatus;
 };
 type UploadLag = { sizeInBytes: number; ageMs: number };
-type Consumer = { id: string; type: string; state: string; lag: number | null };
+type Consumer = { id: string; type: string; state: string; lag: number | null; isPartial: boolean };
 type Partition = {
   partition: number;
   leader: number;
@@ -303,7 +303,7 @@ const Consumers = ({ path }: { path: string }) => (
       ["Group", ({ id }) => <a href={link("groups", { id })}>{id}</a>, "wrap"],
       ["State", GroupState],
       ["Type", (group) => group.type],
-      ["Lag in this topic", (group) => <b>{count(group.lag)}</b>, "number"],
+      ["Lag in this topic", (group) => <b>{atLeast(group.lag, group.isPartial)}</b>, "number"],
     ]}
   />
 );
