@@ -42,8 +42,9 @@ internal sealed record MoveRequest(
 internal sealed record LastMove(
     bool Running, int Partitions, int Failed, long CopyBytes, string? Error, int? Cordoned, bool Interrupted);
 
-/// <summary>The partitions that are moving, whoever moves them, and what they still have to copy. The forecast comes
-/// from the requests of the last 30 seconds, and is null until they have seen progress.</summary>
+/// <summary>The partitions that are moving, whoever moves them, and what they still have to copy, which is -1 if it is
+/// not known. The forecast comes from the requests of the last 30 seconds, and is null until they have seen progress.
+/// </summary>
 internal sealed record MovesState(Paged<PartitionMove> Moving, long CopyBytes, LastMove? Last, CopyForecast? Forecast);
 
 /// <summary>Moving replicas and leaders. A request that lists all topics has a client of its own.</summary>
@@ -74,15 +75,12 @@ internal static class MoveApi
             last.Running,
             last.Moves.Partitions.Count,
             failed.Count,
-            BytesOf(last.Moves),
+            last.Moves.BytesToCopy(),
             last.Error ?? failed.Select(one => $"{one.Topic}-{one.Partition}: {last.ErrorOf(one)}").FirstOrDefault(),
             last.Cordoned,
             Interrupted: last.Error is not null);
-        var forecast = session.CopyRate.Add(Environment.TickCount64, BytesOf(moving));
-        return new(query.Cut(moving.Partitions, move => move.Topic), BytesOf(moving), lastMove, forecast);
-
-        static long BytesOf(Reassignment moves) =>
-            moves.Partitions.Where(move => move.Error is null).Sum(move => Math.Max(0, move.CopyBytes));
+        var forecast = session.CopyRate.Add(Environment.TickCount64, moving.BytesToCopy());
+        return new(query.Cut(moving.Partitions, move => move.Topic), moving.BytesToCopy(), lastMove, forecast);
     }
 
     /// <summary>Plans moves, and changes nothing.</summary>

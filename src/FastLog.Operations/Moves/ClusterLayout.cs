@@ -60,7 +60,7 @@ public sealed record ClusterLayout(
             .ToDictionary(move => new TopicAndPartition(move.Topic, move.Partition));
         var all = Partitions.Select(item =>
         {
-            var size = Math.Max(0, Sizes.Of(item.Partition, item.Metadata));
+            var size = Sizes.Of(item.Partition, item.Metadata);
             var (replicas, leader) = (item.Metadata.Replicas, item.Metadata.LeaderId);
             return moving.TryGetValue(item.Partition, out var move)
                 ? (size, replicas, leader, After: move.NewReplicas, NewLeader: move.NewLeader)
@@ -75,8 +75,8 @@ public sealed record ClusterLayout(
                 all.Count(item => item.After.Contains(broker.Id)),
                 all.Count(item => item.leader == broker.Id),
                 all.Count(item => item.NewLeader == broker.Id),
-                all.Where(item => item.replicas.Contains(broker.Id)).Sum(item => item.size),
-                all.Where(item => item.After.Contains(broker.Id)).Sum(item => item.size))),
+                ReplicaSizes.Sum(all.Where(item => item.replicas.Contains(broker.Id)).Select(item => item.size)),
+                ReplicaSizes.Sum(all.Where(item => item.After.Contains(broker.Id)).Select(item => item.size)))),
         ];
     }
 }
@@ -88,8 +88,8 @@ public sealed record ClusterLayout(
 /// <param name="NewReplicas">Those that it will hold.</param>
 /// <param name="Leaders">Partitions that it leads.</param>
 /// <param name="NewLeaders">Those that it will lead.</param>
-/// <param name="SizeBytes">Size of what it holds.</param>
-/// <param name="NewSizeBytes">Size of what it will hold.</param>
+/// <param name="SizeBytes">Size of what it holds; -1 when that of a partition is not known.</param>
+/// <param name="NewSizeBytes">The same for what it will hold.</param>
 public sealed record BrokerShare(
     int Broker,
     string? Rack,

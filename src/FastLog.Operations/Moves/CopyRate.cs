@@ -17,10 +17,16 @@ public sealed class CopyRate
 
     /// <summary>Somebody looked.</summary>
     /// <param name="atMs">When, on any clock.</param>
-    /// <param name="bytesLeft">What is left to copy. At 0 the moves have ended, and the next look is of others.</param>
+    /// <param name="bytesLeft">What is left to copy. At 0 the moves have ended, and the next look is of others.
+    /// -1 is a look that could not tell.</param>
     /// <returns>Null until what is left has become less.</returns>
     public CopyForecast? Add(long atMs, long bytesLeft)
     {
+        if (bytesLeft < 0)
+        {
+            return null;
+        }
+
         lock (_gate)
         {
             _looks.Enqueue((atMs, bytesLeft));

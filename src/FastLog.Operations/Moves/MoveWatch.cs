@@ -89,7 +89,7 @@ internal sealed class MoveWatch(AdminClient admin, IMoveDisplay? display, bool i
         {
             var measured = new Reassignment(true, left).With(
                 partitions, await ReplicaSizes.ReadAsync(admin, cancellationToken).ConfigureAwait(false));
-            display.Show(nowMs, left.Count, measured.Partitions.Sum(move => Math.Max(0, move.CopyBytes)));
+            display.Show(nowMs, left.Count, measured.BytesToCopy());
         }
 
         return null;

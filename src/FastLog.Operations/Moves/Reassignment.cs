@@ -55,6 +55,10 @@ public sealed record Reassignment(bool Executed, IReadOnlyList<PartitionMove> Pa
             .Where(item => !item.Metadata.Replicas.SequenceEqual(replicas))
             .Select(item => Move(item.Partition, item.Metadata.Replicas, replicas))]);
 
+    /// <summary>What the partitions that can move have to copy; -1 when that of one is not known.</summary>
+    public long BytesToCopy() =>
+        ReplicaSizes.Sum(Partitions.Where(move => move.Error is null).Select(move => move.CopyBytes));
+
     /// <summary>The same with who leads the partitions, and how much is to be copied.</summary>
     public Reassignment With(
         IEnumerable<(TopicAndPartition Partition, PartitionMetadata Metadata)> partitions, ReplicaSizes sizes)

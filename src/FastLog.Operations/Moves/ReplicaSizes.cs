@@ -66,6 +66,10 @@ public sealed class ReplicaSizes
         static long Copied(StoredReplica? replica) => replica?.Tiers?.LocalOnlyBytes ?? replica?.SizeInBytes ?? 0;
     }
 
+    /// <summary>Adds sizes up; -1 when one of them is not known, since too low a sum would look nearly done.</summary>
+    internal static long Sum(IEnumerable<long> sizes) =>
+        sizes.Aggregate(0L, (sum, size) => sum < 0 || size < 0 ? Unknown : sum + size);
+
     private StoredReplica? Find(TopicAndPartition partition, PartitionMetadata metadata) =>
         _replicas.GetValueOrDefault((metadata.LeaderId, partition))
         ?? metadata.Replicas.Select(id => _replicas.GetValueOrDefault((id, partition)))

@@ -16,10 +16,11 @@ internal sealed class MoveProgress
     /// <summary>Somebody looked.</summary>
     /// <param name="atMs">When, on any clock.</param>
     /// <param name="partitionsCount">Partitions that are still on their way.</param>
-    /// <param name="bytesLeft">What they have to copy.</param>
+    /// <param name="bytesLeft">What they have to copy; -1 when it is not known.</param>
     public void Add(long atMs, int partitionsCount, long bytesLeft)
     {
-        var left = $"{Plural.Partitions(partitionsCount)} left, {ByteSize.Show(bytesLeft)} to copy";
+        var size = ByteSize.Show(bytesLeft) ?? "an unknown amount";
+        var left = $"{Plural.Partitions(partitionsCount)} left, {size} to copy";
         _text = _rate.Add(atMs, bytesLeft) is { } forecast
             ? $"{left}, {ByteSize.Show(forecast.BytesPerSecond)}/s, {Age.Show(forecast.LeftMs)} to go"
             : left;

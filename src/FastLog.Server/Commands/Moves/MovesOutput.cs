@@ -87,7 +87,7 @@ internal static class MovesOutput
                 Change(share.Leaders, share.NewLeaders) ?? Number(share.Leaders),
                 share.SizeBytes == share.NewSizeBytes
                     ? ByteSize.Show(share.SizeBytes)
-                    : $"{ByteSize.Show(share.SizeBytes)} -> {ByteSize.Show(share.NewSizeBytes)}");
+                    : $"{SizeOf(share.SizeBytes)} -> {SizeOf(share.NewSizeBytes)}");
         }
 
         table.WriteTo(writer);
@@ -95,6 +95,8 @@ internal static class MovesOutput
 
     private static string? Change(int before, int after) =>
         before == after ? null : $"{(before < 0 ? "none" : Number(before))} -> {Number(after)}";
+
+    private static string SizeOf(long bytes) => ByteSize.Show(bytes) ?? "unknown";
 
     private static string Number(int value) => value.ToString(CultureInfo.InvariantCulture);
 

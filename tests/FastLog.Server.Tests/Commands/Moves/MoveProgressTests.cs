@@ -1,3 +1,4 @@
+using FastLog.Operations.Moves;
 using FastLog.Server.Commands.Moves;
 
 namespace FastLog.Server.Tests.Commands.Moves;
@@ -22,6 +23,18 @@ public class MoveProgressTests
         progress.Add(60_000, 1, 10 << 20);
         progress.Add(61_000, 1, 5 << 20);
         Assert.Equal("1 partition left, 5.0 MiB to copy, 5.0 MiB/s, 1.0 s to go", progress.Text);
+    }
+
+    [Fact]
+    public void A_partition_of_unknown_size_does_not_count_as_copied()
+    {
+        var unknown = new PartitionMove("t", 0, [1], [2], null);
+        var known = unknown with { Partition = 1, CopyBytes = 1024 };
+        var progress = new MoveProgress();
+        progress.Add(0, 2, 1 << 30);
+        progress.Add(1000, 2, new Reassignment(true, [unknown, known]).BytesToCopy());
+        Assert.Equal("2 partitions left, an unknown amount to copy", progress.Text);
+        Assert.Equal(1024, new Reassignment(true, [unknown with { Error = "it cannot move" }, known]).BytesToCopy());
     }
 
     [Fact]

@@ -40,6 +40,8 @@ const change = (before: string, after: string) =>
     </>
   );
 
+const amount = (size: number) => (size < 0 ? "an unknown amount" : bytes(size));
+
 const moveColumns: Column<Move>[] = [
   [
     "Partition",
@@ -139,7 +141,8 @@ function LeftCordoned() {
 function Start({ planned }: { planned: Move[] }) {
   const partitions = planned.filter((move) => !move.error);
   if (!partitions.length) return null;
-  const summary = `${plural(partitions.length, "partition")}, ${bytes(sum(partitions, (move) => Math.max(0, move.copyBytes)))} to copy`;
+  const copyBytes = partitions.some((move) => move.copyBytes < 0) ? -1 : sum(partitions, (move) => move.copyBytes);
+  const summary = `${plural(partitions.length, "partition")}, ${amount(copyBytes)} to copy`;
   const shrinking = partitions.find((move) => move.newReplicas.length < move.replicas.length);
   const { plan, broker } = route().query;
   async function run({ throttle }: Values) {
@@ -214,7 +217,7 @@ function Progress() {
             tools={
               moving.total > 0 && (
                 <div class="row">
-                  {last?.running && (
+                  {last?.running && last.copyBytes >= 0 && copyBytes >= 0 && (
                     <progress
                       aria-label="Copied"
                       max={last.copyBytes || 1}
@@ -222,7 +225,7 @@ function Progress() {
                     />
                   )}
                   <span class="muted">
-                    {plural(moving.total, "partition")}, {bytes(copyBytes)} left ·{" "}
+                    {plural(moving.total, "partition")}, {amount(copyBytes)} left ·{" "}
                     {forecast
                       ? `${bytes(forecast.bytesPerSecond)}/s, about ${duration(forecast.leftMs)} to go`
                       : "no progress seen lately"}
