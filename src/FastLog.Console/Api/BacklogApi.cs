@@ -24,8 +24,10 @@ internal sealed record BacklogRow(string Kind, string? Name, string? Problem, st
     public long? BehindMs { get; init; }
 }
 
-/// <summary>The backlogs that are not empty, problems first, and the running brokers that did not answer.</summary>
-internal sealed record Backlogs(IReadOnlyList<BacklogRow> Items, IReadOnlyList<int> Unanswered);
+/// <summary>The backlogs that are not empty, problems first, and the running brokers that did not answer.
+/// 'unknown' says which mirrors and tables may have a backlog that is not listed.</summary>
+internal sealed record Backlogs(
+    IReadOnlyList<BacklogRow> Items, IReadOnlyList<int> Unanswered, IReadOnlyList<string> Unknown);
 
 /// <summary>The backlogs of brokers, mirrors and tables.</summary>
 internal static class BacklogApi
@@ -43,11 +45,12 @@ internal static class BacklogApi
             token => session.Tables.GetAsync(() => TableApi.ReadAsync(session)).WaitAsync(token), cancellationToken);
         var answers = await Task.WhenAll(brokers[false].Select(
             id => Optional.ReadAsync(token => session.Admin.ListBacklogsAsync(id, token), cancellationToken)));
+        var copying = (await mirrors)?.Mirrors.Select(MirrorStatus.Of).ToList();
         BacklogRow[] rows =
         [
             .. brokers[true].Select(RowOfDown),
             .. answers.SelectMany(answer => answer ?? []).Select(RowOf),
-            .. (await mirrors)?.Mirrors.Select(MirrorStatus.Of).Select(RowOf) ?? [],
+            .. copying?.Select(RowOf) ?? [],
             .. (await tables)?.Select(RowOf) ?? [],
         ];
         return new(
@@ -55,8 +58,17 @@ internal static class BacklogApi
                 .. rows.Where(row => row.Problem is not null || (row.Bytes ?? row.Records) > 0)
                     .OrderBy(row => row.Problem is null),
             ],
-            [.. brokers[false].Where((_, index) => answers[index] is null)]);
+            [.. brokers[false].Where((_, index) => answers[index] is null)],
+            [.. FindUnknown(copying, await tables)]);
     }
+
+    internal static IEnumerable<string> FindUnknown(List<MirrorStatus>? mirrors, List<ShownTable>? tables) =>
+    [
+        .. mirrors?.Where(one => one is { State: MirrorState.Mirroring, Partitions: > 0, LagRecords: null })
+            .Select(one => $"The lag of mirror {one.Name} is not known.") ?? ["The mirrors could not be read."],
+        .. tables?.Where(one => one.Lag is null).Select(one => $"The lag of table {one.Name} is not known.")
+            ?? ["The Iceberg tables could not be read."],
+    ];
 
     private static BacklogRow RowOfDown(int id) =>
         new("replica", Name: null, $"node {id} is down, so its replicas copy nothing", $"Start node {id}.")

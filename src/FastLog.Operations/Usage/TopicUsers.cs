@@ -47,6 +47,7 @@ public static class TopicUsers
             .. When("last read", topics.Rows.Max(row => row.LastReadMs)),
             .. Name("written in the last minute by", clients.Rows.Where(row => row.BytesInPerSecond > 0).Select(Who)),
             .. Name("read in the last minute by", clients.Rows.Where(row => row.BytesOutPerSecond > 0).Select(Who)),
+            .. clients.UnknownBrokers.Select(one => $"clients of broker {one.BrokerId} are not known: {one.Reason}"),
         ];
 
         static string Who(UsageRow row) => $"{row.ClientId} ({row.User} at {row.Host})";

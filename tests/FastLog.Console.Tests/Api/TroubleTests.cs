@@ -1,6 +1,7 @@
 using FastLog.Client;
 using FastLog.Hosting;
 using FastLog.Network;
+using FastLog.Operations.Usage;
 
 namespace FastLog.WebConsole.Tests.Api;
 
@@ -53,6 +54,9 @@ public sealed class TroubleTests
         Assert.Empty(group["history"]!.AsArray());
         var consumer = (await console.GetAsync("topics/t/consumers"))["items"]![0]!;
         Assert.Equal((1, true), ((int)consumer["lag"]!, (bool)consumer["isPartial"]!));
+        Assert.Contains(
+            "clients of broker 2 are not known: it is down",
+            await TopicUsers.DescribeAsync(admin, "t", Wait.Timeout()));
     }
 
     [Fact]

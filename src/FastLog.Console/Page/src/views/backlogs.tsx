@@ -6,7 +6,7 @@ import { link } from "../route";
 
 type Backlog = { kind: string } & Record<"name" | "problem" | "advice" | "topic", string | null> &
   Record<"broker" | "bytes" | "records" | "behindMs", number | null>;
-type Answer = { items: Backlog[]; unanswered: number[] };
+type Answer = { items: Backlog[]; unanswered: number[]; unknown: string[] };
 type Sample = Answer & { atMs: number };
 
 const titles: Record<string, string> = {
@@ -75,7 +75,10 @@ export function Backlogs() {
           <>
             <Missing
               title="Some backlogs are not known."
-              reasons={samples.at(-1)!.unanswered.map((id) => `Broker ${id} does not answer.`)}
+              reasons={[
+                ...samples.at(-1)!.unanswered.map((id) => `Broker ${id} does not answer.`),
+                ...samples.at(-1)!.unknown,
+              ]}
             />
             <LongTable
               label="Backlogs"
