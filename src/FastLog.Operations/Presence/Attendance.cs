@@ -65,6 +65,10 @@ public sealed record Attendance(IReadOnlyList<BrokerAnswer> Answers)
     public bool DoubtsMajority => BlocksMajority(
         VoterIds.Count(id => IsMissing(id) || (Brokers.Any(broker => broker.NodeId == id) && !HasAnswered(id))));
 
+    /// <summary>Whether a broker that others hear has not answered the caller. A process that was killed refuses
+    /// connections at once, before its peers miss it, and until then it looks like one with a wrong address.</summary>
+    public bool MayHaveJustLostBroker => BrokersThatAre(BrokerStatus.Unreached).Any(IsHeard);
+
     public IEnumerable<BrokerContact> Contacts => Answers.Select(answer => answer.Contact).OfType<BrokerContact>();
 
     private IEnumerable<(int, BrokerStatus)> Statuses => Brokers.Select(broker => (broker.NodeId, StatusOf(broker)));

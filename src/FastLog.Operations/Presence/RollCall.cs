@@ -55,6 +55,7 @@ public sealed class RollCall
 
     private static bool IsInDoubt(Attendance found, List<BrokerDescription> pending) =>
         pending.Exists(broker => found.StatusOf(broker) is BrokerStatus.Silent or BrokerStatus.Unreached)
+        || found.MayHaveJustLostBroker
         || (found.DoubtsMajority && !found.HasLostMajority);
 
     /// <summary>How long the whole roll call may take, given what the controller has said or failed to say.</summary>

@@ -48,6 +48,15 @@ public sealed class AttendanceTests
     }
 
     [Fact]
+    public void A_roll_call_waits_for_the_peers_of_a_broker_that_refuses_the_caller()
+    {
+        Assert.True(Take(Well with { Unreached = [3] }).MayHaveJustLostBroker);
+        Assert.False(Take(Well with { Gone = [3] }).MayHaveJustLostBroker);
+        Assert.False(Take(Well with { Unreached = [3], IsOld = true }).MayHaveJustLostBroker);
+        Assert.False(Take(Well).MayHaveJustLostBroker);
+    }
+
+    [Fact]
     public void Two_rolls_agree_until_a_node_changes()
     {
         var separate = new ModelledOutage([101, 102, 103]);

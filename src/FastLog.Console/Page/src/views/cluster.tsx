@@ -74,7 +74,7 @@ export function Cluster() {
   return (
     <>
       <Heading title="Cluster" about={answer.data?.id} />
-      <Health />
+      <Health statuses={answer.data?.brokers.map(({ status }) => status).join() ?? ""} />
       <Loaded answer={answer}>
         {(cluster) => (
           <>

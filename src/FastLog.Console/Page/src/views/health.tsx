@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { useApi } from "../api";
+import { get, useApi, usePolled } from "../api";
 import { plural, sentence } from "../format";
 import { Badge, Finding, Problem, Prose } from "../parts/layout";
 import { LongTable } from "../parts/tables";
@@ -87,9 +87,12 @@ function OwnGroups() {
   );
 }
 
-/** The checks of `fastlog cluster health`. Where they run, the page adds none, so that both say the same. */
-export function Health() {
-  const { data, error } = useApi<Check[]>("cluster/health", {}, 10_000);
+/**
+ * The checks of `fastlog cluster health`. Where they run, the page adds none, so that both say the same. They run again
+ * as soon as `statuses` changes, so that they do not contradict the table of brokers.
+ */
+export function Health({ statuses }: { statuses: string }) {
+  const { data, error } = usePolled<Check[]>(statuses, (signal) => get("cluster/health", {}, signal), 10_000);
   const [showsAll, setShowsAll] = useState(false);
   // An earlier verdict must not stay while the checks cannot run.
   const checks = error ? [] : (data ?? []);
