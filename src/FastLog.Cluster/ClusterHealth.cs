@@ -3,19 +3,12 @@ using FastLog.Replication.Partitions;
 
 namespace FastLog.Cluster;
 
-/// <summary>How well partitions are, counted when somebody asks. Leaders are counted as they change.</summary>
+/// <summary>How well partitions are, counted when somebody asks.</summary>
 internal sealed class ClusterHealth
 {
     private readonly ClusterNode _node;
-    private long _electionsCount;
-    private long _uncleanElectionsCount;
 
-    /// <summary>Counts for as long as the node lives.</summary>
-    public ClusterHealth(ClusterNode node)
-    {
-        _node = node;
-        node.Metadata.Published += CountElections;
-    }
+    public ClusterHealth(ClusterNode node) => _node = node;
 
     /// <summary>Partitions led here.</summary>
     public int LedCount => _node.Replicas.Partitions.Count();
@@ -58,10 +51,10 @@ internal sealed class ClusterHealth
     public long DamagedReplicasCount => _node.Replicas.DamagedCount;
 
     /// <summary>How often a partition of the cluster got another leader.</summary>
-    public long ElectionsCount => Volatile.Read(ref _electionsCount);
+    public long ElectionsCount => _node.Elections.All;
 
     /// <summary>How often that was one that may lack acknowledged records.</summary>
-    public long UncleanElectionsCount => Volatile.Read(ref _uncleanElectionsCount);
+    public long UncleanElectionsCount => _node.Elections.Unclean;
 
     public static bool IsUnderReplicated(Partition partition) =>
         partition.InSyncReplicasCount < partition.ReplicasCount - partition.Replica.Image.AddingReplicas.Length;
@@ -71,26 +64,4 @@ internal sealed class ClusterHealth
 
     private int Count(Func<TopicImage, int, bool> isCounted) =>
         _node.Image.AllPartitions().Count(each => isCounted(each.Topic, each.Index));
-
-    private void CountElections(MetadataDelta delta)
-    {
-        foreach (var id in delta.TouchedTopicIds)
-        {
-            if (delta.Before.FindTopic(id) is not { } before || delta.After.FindTopic(id) is not { } after)
-            {
-                continue;
-            }
-
-            for (var index = 0; index < before.PartitionsCount; index++)
-            {
-                var partition = after.Partitions[index];
-                if (partition.Leader != PartitionImage.NoLeader && partition.Leader != before.Partitions[index].Leader)
-                {
-                    Interlocked.Increment(ref _electionsCount);
-                    Interlocked.Add(
-                        ref _uncleanElectionsCount, partition.UncleanEpoch == partition.LeaderEpoch ? 1 : 0);
-                }
-            }
-        }
-    }
 }

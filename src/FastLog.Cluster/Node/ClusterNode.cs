@@ -80,6 +80,9 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     /// <summary>What has happened in the cluster lately.</summary>
     public EventList Events => _parts.Events;
 
+    /// <summary>How often partitions have got other leaders since this node started.</summary>
+    internal ElectionCounts Elections => _parts.Elections;
+
     /// <summary>The nodes and disks that have stepped back, as this node sees them.</summary>
     public IReadOnlyList<Ailment> Ailments => [.. _watched?.Watch.Verdict.Ailments.Lasting ?? []];
 

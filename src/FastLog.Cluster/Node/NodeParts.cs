@@ -64,6 +64,8 @@ public sealed class NodeParts
 
     public required LoadReports Loads { get; init; }
 
+    internal ElectionCounts Elections { get; private init; } = new();
+
     /// <summary>Opens the metadata log; committed records are applied from here on.</summary>
     /// <exception cref="RaftException">The metadata log cannot be used.</exception>
     public static async Task<NodeParts> BuildAsync(
@@ -107,6 +109,8 @@ public sealed class NodeParts
         {
             WhenSettledAsync = replicas.WhenSettledAsync,
         };
+        var elections = new ElectionCounts();
+        metadata.Published += elections.Follow;
         store.IsCordoned = directory => live.IsCordoned(metadata.Current, directory.DirectoryPath);
         var objects = config.IsBroker
             ? ObjectStores.Open(config.Tiering, files, () => metadata.Current.Topics.Any(HasRemoteSegments))
@@ -161,6 +165,7 @@ public sealed class NodeParts
             Apis = apis,
             Channel = channel,
             Events = events,
+            Elections = elections,
             Loads = new LoadReports(
                 config.NodeId, config.IsBroker ? () => BrokerLoadReport.Measure(opened, replicas) : null, time),
         };

@@ -46,6 +46,24 @@ public sealed class LostReplicaTests
     }
 
     [Fact]
+    public async Task Metrics_that_are_attached_after_the_unclean_election_count_it()
+    {
+        var test = await WriteAndStopAsync();
+        _files.Lose(Folder);
+        await test.Start();
+        await test.Node.Controller.ElectLeadersAsync(ElectionType.Unclean, partitions: null);
+        Assert.True(await test.Produce("t"));
+        await Wait.UntilAsync(() => !DirectoryIds.IsReserved(T(test).DirectoryOf(1)));
+
+        Assert.Equal(1, new ClusterHealth(test.Node).UncleanElectionsCount);
+
+        // The alert would fire after each restart if the replayed log counted again.
+        await test.Restart();
+        Assert.Equal(0, new ClusterHealth(test.Node).UncleanElectionsCount);
+        await test.Stop();
+    }
+
+    [Fact]
     public async Task It_leads_again_when_its_folder_is_put_back()
     {
         var test = await WriteAndStopAsync();
