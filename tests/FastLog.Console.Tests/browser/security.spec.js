@@ -71,6 +71,10 @@ test("people log in, and see and do what their ACLs allow", async ({ page, user 
     alter: false,
     alterConfigs: false,
   });
+  await user.click("Cluster");
+  await user.click("Broker 1");
+  await expect(page.getByRole("link", { name: "Plan a drain" })).toBeVisible();
+  await expect(page.getByRole("button", { name: "Cordon" })).toHaveCount(0);
   await user.click("Topics");
   await expect(user.rows("topics")).toHaveText([/orders/]);
   await user.click("orders");
