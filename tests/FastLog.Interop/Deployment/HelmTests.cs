@@ -82,7 +82,8 @@ public sealed class HelmTests(ITestOutputHelper output)
     [Fact]
     public async Task Numbers_and_booleans_reach_the_node_unchanged()
     {
-        string[] values = ["0", "-1", "0.5", "1000000", "9007199254740991", "'9223372036854775807'", "true", "false"];
+        string[] values =
+            ["0", "-1", "0.5", "1000000", "9007199254740991", "'9223372036854775807'", "'010'", "true", "false"];
 
         var properties = await PropertiesAsync(
             $"config: {{{string.Join(", ", values.Select((value, index) => $"key{index}: {value}"))}}}");
@@ -127,6 +128,8 @@ public sealed class HelmTests(ITestOutputHelper output)
     [InlineData("config: {log.retention.ms: -9007199254740993}", "Helm rounds")]
     [InlineData("config: {http.console: off}", "http.console takes a text, but Helm read false")]
     [InlineData("config: {listener.name.client.ssl.key.password: 007}", "takes a text, but Helm read 7")]
+    [InlineData("config: {broker.rack: 010}", "takes a text, but Helm read 8")]
+    [InlineData("config: {config.providers.dir.param.allowed.paths: 010}", "takes a text, but Helm read 8")]
     [InlineData("config: {log.cleanup.policy: [compact, delete]}", "log.cleanup.policy")]
     [InlineData("config: {log.retention.ms: }", "log.retention.ms")]
     [InlineData("config: {'num.partitions=3': ''}", "is not a key")]

@@ -27,7 +27,7 @@
   names namespace overrides passphrase password pattern plan policy preference prefix protocol protocols rack racks
   region roles rules scope scopes secret servers service sub suites token type url users voters warehouse
 ` | trim -}}
-{{- $textKey := regexReplaceAll `\s+` $textEndings "|" | replace "." `\.` | printf `\.(%s)$` -}}
+{{- $textKey := regexReplaceAll `\s+` $textEndings "|" | replace "." `\.` | printf `\.(%s)$|^config\.providers` -}}
 {{- /* Numbers and booleans, despite their endings. */ -}}
 {{- $otherKey := `\.per\.data\.dir$|\.allow\.unverified\.` -}}
 
