@@ -46,7 +46,7 @@ internal static class JsonEditor
         }
 
         var pairs = ItemPairs.Of(before.ConvertAll(IdentityOf), after.ConvertAll(IdentityOf));
-        byte[] addedGap = gaps.Count > 1 ? gaps[^1] : [(byte)',', .. gaps[0][1..]];
+        var addedGap = gaps.Count > 1 ? gaps[^1] : [(byte)',', .. gaps[0][1..]];
         List<byte> bytes = [];
         foreach (var (at, (name, value)) in after.Index())
         {
