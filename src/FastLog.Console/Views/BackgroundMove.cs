@@ -1,4 +1,5 @@
 using FastLog.Client;
+using FastLog.Operations;
 using FastLog.Operations.Moves;
 using FastLog.WebConsole.Api;
 using Microsoft.AspNetCore.Http;
@@ -27,27 +28,28 @@ internal sealed class BackgroundMove(ClientOptions options, string user, LastMov
         _isRunning = true;
         var admin = new AdminClient(options);
         var run = new MoveRun(admin, request.ThrottleBytesPerSecond);
-        int? drained = request.Drains is { } id && !request.Undoes && DrainCordon.IsWanted(plan, id) ? id : null;
+        var drained = request.Undoes ? null : request.Drains;
+        var cordoned = drained is { } id && DrainCordon.IsWanted(plan, id) ? drained : null;
         try
         {
-            if (request.Undoes && before?.Cordoned is { } cordoned)
+            if (request.Undoes && before?.Cordoned is { } earlier)
             {
-                await TryCordonAsync(admin, cordoned, isCordoned: false, stopping);
+                await TryCordonAsync(admin, earlier, isCordoned: false, stopping);
             }
-            else if (drained is not null)
+            else if (cordoned is not null && !await TryCordonAsync(admin, cordoned.Value, isCordoned: true, stopping))
             {
-                await TryCordonAsync(admin, drained.Value, isCordoned: true, stopping);
-                lastMoves.Change(user, last => last! with { Cordoned = drained });
+                cordoned = null;
             }
 
-            _ = FinishAsync(admin, run, await run.BeginAsync(plan, stopping), stopping);
+            lastMoves.Change(user, last => last! with { Cordoned = cordoned });
+            _ = FinishAsync(admin, run, await run.BeginAsync(plan, stopping), drained, stopping);
         }
         catch (Exception e)
         {
-            // A request that got no answer may have taken effect, so a failed drain counts as one that has cordoned.
+            // A request that got no answer may have taken effect, so a cordon counts unless it was refused.
             _isRunning = false;
             lastMoves.Change(
-                user, _ => drained is null ? before : new(false, plan, e.Message) { Cordoned = drained });
+                user, _ => cordoned is null ? before : new(false, plan, e.Message) { Cordoned = cordoned });
             await admin.DisposeAsync();
             throw;
         }
@@ -60,25 +62,33 @@ internal sealed class BackgroundMove(ClientOptions options, string user, LastMov
 
     private static TopicAndPartition KeyOf(PartitionMove move) => new(move.Topic, move.Partition);
 
-    private static async Task TryCordonAsync(AdminClient admin, int broker, bool isCordoned, CancellationToken stopping)
+    private static async Task<bool> TryCordonAsync(
+        AdminClient admin, int broker, bool isCordoned, CancellationToken stopping)
     {
         try
         {
             await admin.SetCordonedAsync(broker, isCordoned, stopping);
+            return true;
         }
         catch (KafkaException e) when (DrainCordon.IsNotPossible(e))
         {
             // The list of brokers shows whether it is cordoned.
+            return false;
         }
     }
 
-    private async Task FinishAsync(AdminClient admin, MoveRun run, Reassignment moves, CancellationToken stopping)
+    private async Task FinishAsync(
+        AdminClient admin, MoveRun run, Reassignment moves, int? drained, CancellationToken stopping)
     {
         string? error = null;
         try
         {
             moves = await run.FinishAsync(moves, removesThrottle: false, stopping);
             moves = await run.ElectAsync(moves, stopping);
+            if (drained is { } id)
+            {
+                moves = moves.WithLeftOn(id, await PartitionLookup.FindAllAsync(admin, stopping));
+            }
         }
         catch (Exception e)
         {

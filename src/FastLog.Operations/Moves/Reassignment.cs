@@ -59,6 +59,22 @@ public sealed record Reassignment(bool Executed, IReadOnlyList<PartitionMove> Pa
     public long BytesToCopy() =>
         ReplicaSizes.Sum(Partitions.Where(move => move.Error is null).Select(move => move.CopyBytes));
 
+    /// <summary>The end of a drain, in which the partitions that came to its broker after the plan count as failed.
+    /// </summary>
+    public Reassignment WithLeftOn(
+        int brokerId, IEnumerable<(TopicAndPartition Partition, PartitionMetadata Metadata)> partitions)
+    {
+        var planned = Partitions.Select(move => new TopicAndPartition(move.Topic, move.Partition)).ToHashSet();
+        var left =
+            from item in partitions
+            where item.Metadata.Replicas.Contains(brokerId) && !planned.Contains(item.Partition)
+            select Move(item.Partition, item.Metadata.Replicas, item.Metadata.Replicas) with
+            {
+                Error = $"came to broker {brokerId} after the plan was made, so drain that broker again",
+            };
+        return this with { Partitions = [.. Partitions, .. left] };
+    }
+
     /// <summary>The same with who leads the partitions, and how much is to be copied.</summary>
     public Reassignment With(
         IEnumerable<(TopicAndPartition Partition, PartitionMetadata Metadata)> partitions, ReplicaSizes sizes)

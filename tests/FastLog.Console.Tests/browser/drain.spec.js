@@ -56,6 +56,18 @@ test("a drain that fails after it has cordoned says so, and has a way back", asy
   await first.api("DELETE", "topics/stuck");
 });
 
+test("a drain names a partition that came after its preview", async ({ page, user }) => {
+  await finish(first.client("topic", "create", "early", "--replica-assignment", "3"));
+  await page.goto(`${first.url}#/reassignments?plan=drain&broker=3`);
+  await expect(user.rows("Planned moves")).toHaveText([/early-0/]);
+  await finish(first.client("topic", "create", "late", "--replica-assignment", "3"));
+  await user.act("Start");
+  await user.sees("moved 1 of 2 partitions. late-0: came to broker 3 after the plan was made");
+  await user.act("Uncordon");
+  await expect.poll(isCordoned).toBe(false);
+  for (const topic of ["early", "late"]) await first.api("DELETE", `topics/${topic}`);
+});
+
 test("a drain that leaves a replica says so, before and after", async ({ page, user }) => {
   await finish(first.client("topic", "create", "narrow", "--replica-assignment", Array(12).fill(3).join()));
   await finish(first.client("topic", "create", "wide", "--replica-assignment", "1:2:3"));

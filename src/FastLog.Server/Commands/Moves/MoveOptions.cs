@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using FastLog.Client;
+using FastLog.Operations;
 using FastLog.Operations.Moves;
 using FastLog.Server.Commands.Output;
 
@@ -106,6 +107,12 @@ internal sealed class MoveOptions
 
         moves = await run.FinishAsync(moves, removesThrottle: false, cancellationToken).ConfigureAwait(false);
         moves = await run.ElectAsync(moves, cancellationToken).ConfigureAwait(false);
+        if (drained is { } emptied)
+        {
+            moves = moves.WithLeftOn(
+                emptied, await PartitionLookup.FindAllAsync(admin, cancellationToken).ConfigureAwait(false));
+        }
+
         if (isJson)
         {
             MovesOutput.Write(moves, shares, isJson);
