@@ -15,7 +15,9 @@ public static class AclMistakes
             + "or as User:* for everyone.",
         _ when !IsHost(acl.Host) =>
             $"The host '{acl.Host}' matches no client. Give *, an IP address, or a range such as 10.0.0.0/8.",
-        _ when !IsTrimmed(acl.ResourceName) =>
+
+        // The prefix "team a " is how one names the group "team a billing" without "team accounts".
+        _ when !IsTrimmed(acl.PatternType == AclPatternType.Prefixed ? acl.ResourceName.TrimEnd() : acl.ResourceName) =>
             $"The resource name '{acl.ResourceName}' begins or ends with a space. Remove it.",
         { PatternType: AclPatternType.Prefixed, ResourceName: AclBinding.Wildcard } =>
             "The resource name * means all only with the pattern Literal, not as a prefix.",

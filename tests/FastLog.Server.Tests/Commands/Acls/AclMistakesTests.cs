@@ -19,6 +19,15 @@ public sealed class AclMistakesTests
     public void A_host_is_taken_if_brokers_can_match_it(string host, bool isTaken) =>
         Assert.Equal(isTaken, AclMistakes.Find(Sound with { Host = host }) is null);
 
+    [Theory]
+    [InlineData(AclResourceType.Group, AclPatternType.Prefixed, true)]
+    [InlineData(AclResourceType.Group, AclPatternType.Literal, false)]
+    [InlineData(AclResourceType.Topic, AclPatternType.Prefixed, false)]
+    public void Only_a_prefix_may_end_with_a_space(AclResourceType type, AclPatternType pattern, bool isTaken) =>
+        Assert.Equal(
+            isTaken,
+            AclMistakes.Find(Sound with { ResourceType = type, PatternType = pattern, ResourceName = "a " }) is null);
+
     [Fact]
     public async Task A_file_adds_no_such_ACL_but_keeps_and_prunes_those_that_are_stored()
     {
