@@ -37,9 +37,10 @@ cat >"$work/nuget.config" <<END
   </packageSourceMapping>
 </configuration>
 END
+# project PACKAGE=VERSION...
 project() {
   cat <<END
-<Project Sdk="$1">
+<Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup>
     <OutputType>Exe</OutputType>
     <TargetFramework>net11.0</TargetFramework>
@@ -47,13 +48,14 @@ project() {
     <NuGetAudit>false</NuGetAudit>
     <RestorePackagesPath>$work/unpacked</RestorePackagesPath>
   </PropertyGroup>
-  <ItemGroup><PackageReference Include="$2" Version="$3" />${4:-}</ItemGroup>
+  <ItemGroup>$(for one; do echo "<PackageReference Include='${one%=*}' Version='${one#*=}' />"; done)</ItemGroup>
 </Project>
 END
 }
-project "Aspire.AppHost.Sdk/$(version_of Aspire.Hosting)" FastLog.Aspire "$version" \
-  '<ProjectReference Include="../Worker/Worker.csproj" />' >"$work/AppHost/AppHost.csproj"
-project Microsoft.NET.Sdk Confluent.Kafka "$(version_of Confluent.Kafka)" >"$work/Worker/Worker.csproj"
+# Not every patch of the library comes with an orchestrator of its own.
+aspire=$(version_of Aspire.Hosting | sed 's/[0-9]*$/0/')
+project FastLog.Aspire="$version" Aspire.Hosting.{AppHost,Dotnet}="$aspire" >"$work/AppHost/AppHost.csproj"
+project Confluent.Kafka="$(version_of Confluent.Kafka)" >"$work/Worker/Worker.csproj"
 sed -n '/^using FastLog.Aspire/,/Run();$/p' docs/aspire.md |
   sed 's/CreateBuilder(args)/CreateBuilder(new DistributedApplicationOptions { DisableDashboard = true })/' \
     >"$work/AppHost/Program.cs"
@@ -67,6 +69,9 @@ File.WriteAllText("$work/sent", \$"{sent.TopicPartitionOffset} on {config.Bootst
 END
 
 cd "$work/AppHost"
+# An app host finds the orchestrator through Aspire's command line.
+dotnet tool install Aspire.Cli --version "$aspire" --tool-path "$work/cli"
+export PATH=$work/cli:$PATH
 dotnet build -m:1 -v q
 TMPDIR=$work/tmp dotnet bin/Debug/net11.0/AppHost.dll >"$work/log" 2>&1 &
 host=$!
