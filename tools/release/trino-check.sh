@@ -8,7 +8,8 @@
 # Needs micromamba and 3 GB of memory. It is not among the tests, because Trino is a large download.
 set -euo pipefail
 : "${1:?the fastlog executable}"
-mapfile -t executables < <(realpath "$@")
+paths=$(realpath --canonicalize-existing "$@")
+mapfile -t executables <<<"$paths"
 cd "$(dirname "$(realpath "$0")")/../.."
 
 install() {
