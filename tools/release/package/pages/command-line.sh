@@ -77,9 +77,7 @@ check_cluster() {
   try Topics 'create.*--replica-assignment'
   check_drain
   try Topics 'topic delete '
-  try Topics 'create.*--replication-factor'
-  try Topics 'topic delete '
-  try Topics 'create.*--partitions|list|describe|add-partitions|alter|delete-records'
+  try Topics 'create.*(--partitions|--replication-factor)|list|describe|add-partitions|replicate|alter|delete-records'
   try Cluster 'describe|health|events|quorum|elect|reassign|balance|cordon|features'
 }
 
