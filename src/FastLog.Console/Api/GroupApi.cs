@@ -14,7 +14,7 @@ using Microsoft.AspNetCore.Routing;
 namespace FastLog.WebConsole.Api;
 
 /// <summary>A group of the type classic, consumer or share. What cannot be read is null. 'missing' counts the
-/// partitions that the lag leaves out, since their ends are not known.</summary>
+/// partitions that the lag leaves out, since their ends or a share group's starts are not known.</summary>
 internal sealed record GroupRow(
     string Id,
     string Type,

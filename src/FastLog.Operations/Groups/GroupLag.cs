@@ -20,8 +20,9 @@ public sealed record PartitionLag(
     /// truncation of the log it is 0.</summary>
     public long? Lag => ShareLag ?? (Committed is null ? null : UnreadCount);
 
-    /// <summary>Whether a total leaves it out, because its leader did not tell where its log ends.</summary>
-    public bool IsMissing => End is null && Lag is null;
+    /// <summary>Whether a total leaves it out: its leader did not tell where its log ends, or it has records and a
+    /// share group has yet to choose where it begins.</summary>
+    public bool IsMissing => Lag is null && (End is null || (IsShared && UnreadCount > 0));
 
     /// <summary>Whether the group is a share group, which never commits.</summary>
     internal bool IsShared { get; init; }
@@ -75,7 +76,7 @@ public sealed record GroupLag(GroupDescription Group, IReadOnlyList<PartitionLag
     {
         var group = await OffsetsTopic.DescribeGroupAsync(admin, groupId, cancellationToken).ConfigureAwait(false);
         var shared = group.Type == "share"
-            ? await admin.ListShareGroupOffsetsAsync(groupId, cancellationToken).ConfigureAwait(false)
+            ? await admin.ListSharePartitionsAsync(groupId, cancellationToken).ConfigureAwait(false)
             : null;
         var offsets = shared?.Where(pair => pair.Value.StartOffset >= 0)
                 .ToDictionary(pair => pair.Key, pair => new OffsetAndMetadata(pair.Value.StartOffset))
@@ -89,7 +90,7 @@ public sealed record GroupLag(GroupDescription Group, IReadOnlyList<PartitionLag
             }
         }
 
-        var partitions = offsets.Keys.Union(owners.Keys)
+        var partitions = offsets.Keys.Union(owners.Keys).Union(shared?.Keys ?? [])
             .OrderBy(partition => partition.Topic, StringComparer.Ordinal).ThenBy(partition => partition.Partition)
             .ToList();
         // The ends after the offsets: the other way round a lag could be negative.

@@ -37,6 +37,21 @@ public sealed class LagTests(LagTests.Node node) : IClassFixture<LagTests.Node>
     }
 
     [Fact]
+    public async Task A_queue_with_records_in_a_partition_that_nobody_has_begun_has_a_partial_lag()
+    {
+        await Admin.CreateTopicAsync(new NewTopic("jobs", PartitionsCount: 2));
+        await using var producer = new Producer(new() { BootstrapServers = Servers });
+        await producer.ProduceAsync("jobs", new() { Partition = 0, Value = new byte[1] });
+        await Admin.AlterShareGroupOffsetsAsync(
+            "jobs", new Dictionary<TopicAndPartition, long> { [new("jobs", 1)] = 0 });
+
+        var lag = await GroupLag.ReadAsync(Admin, "jobs", Wait.Timeout());
+
+        Assert.Equal([null, 0], lag.Partitions.Select(one => one.Lag));
+        Assert.True(lag.IsPartial);
+    }
+
+    [Fact]
     public async Task Markers_and_aborted_records_alone_are_no_lag()
     {
         await CreateAsync("atomic", committed: 1);

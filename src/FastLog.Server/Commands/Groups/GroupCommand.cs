@@ -76,7 +76,9 @@ internal static class GroupCommand
             .Where(topic => read.Contains(topic.Name) && topic.Partitions.Any(partition => partition.LeaderId < 0))
             .Select(topic => $"the lag may be higher: a partition of {topic.Name} has no leader"));
         Notices.Tell(shown.Where(one => one.IsPartial).Select(
-            one => $"the lag of group {one.Group.GroupId} leaves out partitions whose end offsets could not be read"));
+            one => $"the lag of group {one.Group.GroupId} leaves out partitions "
+                + (one.Group.Type == "share" ? "that no worker has begun, or " : "")
+                + "whose end offsets could not be read"));
     }
 
     private static Command Describe()

@@ -13,23 +13,22 @@ internal sealed record ShareGroupReport(
     IReadOnlyList<ShareGroupReport.Member> Members,
     IReadOnlyList<ShareGroupReport.Progress> Partitions)
 {
-    /// <summary>Whether the lag leaves out a partition that the group has begun.</summary>
+    /// <summary>Whether the lag leaves out a partition, such as one that no worker has begun.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool LagIsPartial =>
-        Lag is not null && Partitions.Any(item => item is { StartOffset: not null, Lag: null });
+    public bool LagIsPartial => Lag is not null && Partitions.Any(item => item.Lag is null);
 
     public static async Task<ShareGroupReport> ReadAsync(
         AdminClient admin, string groupId, CancellationToken cancellationToken)
     {
         var group = await admin.DescribeShareGroupAsync(groupId, cancellationToken).ConfigureAwait(false);
-        var offsets = await admin.ListShareGroupOffsetsAsync(groupId, cancellationToken).ConfigureAwait(false);
+        var offsets = await admin.ListSharePartitionsAsync(groupId, cancellationToken).ConfigureAwait(false);
         var assigned = group.Members.SelectMany(member => member.Assignment).CountBy(item => item).ToDictionary();
         var partitions = offsets.Keys.Union(assigned.Keys)
             .OrderBy(item => item.Topic, StringComparer.Ordinal).ThenBy(item => item.Partition)
             .Select(item => new Progress(
                 item.Topic,
                 item.Partition,
-                offsets.GetValueOrDefault(item)?.StartOffset,
+                offsets.GetValueOrDefault(item) is { StartOffset: >= 0 and var start } ? start : null,
                 offsets.GetValueOrDefault(item)?.Lag,
                 assigned.GetValueOrDefault(item)))
             .ToList();

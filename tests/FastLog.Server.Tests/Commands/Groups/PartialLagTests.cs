@@ -28,13 +28,14 @@ public sealed class PartialLagTests
     }
 
     [Theory]
-    [InlineData(5L, "lag >=0")]
-    [InlineData(null, "lag 0")]
-    public void A_share_group_marks_it_for_a_partition_that_it_has_begun(long? start, string header)
+    [InlineData(4L, 0L, "lag 0")]
+    [InlineData(4L, null, "lag >=0")]
+    [InlineData(null, null, "lag >=0")]
+    public void A_share_group_marks_it_whether_or_not_it_has_begun_the_partition(long? start, long? lag, string header)
     {
         var shown = new StringWriter();
 
-        new ShareGroupReport("workers", "Stable", 1, 0, [], [new("jobs", 0, 9, 0, 1), new("jobs", 1, start, null, 1)])
+        new ShareGroupReport("workers", "Stable", 1, 0, [], [new("jobs", 0, 9, 0, 1), new("jobs", 1, start, lag, 1)])
             .WriteTo(shown, showsMembers: false);
 
         Assert.Contains(header, shown.ToString(), StringComparison.Ordinal);
