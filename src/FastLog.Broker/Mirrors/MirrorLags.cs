@@ -18,8 +18,7 @@ internal sealed class MirrorLags(int nodeId)
     public IEnumerable<Measurement<double>> InRecords(DescribeMirrorsResponse told) =>
         from one in Own(told)
         group one.Data by one.Topic into topic
-        select Measure(topic.Key, topic.Sum(
-            data => data.SourceEndOffset < 0 ? double.NaN : Math.Max(0, data.SourceEndOffset - data.EndOffset)));
+        select Measure(topic.Key, topic.Sum(RecordsOf));
 
     /// <summary>A partition whose lag is not known is behind from the first look that finds it so. A maximum would skip
     /// NaN, and without a series the alert could not fire.</summary>
@@ -41,6 +40,14 @@ internal sealed class MirrorLags(int nodeId)
             ];
         }
     }
+
+    // Only a partition that copies knows that nothing has come since its last fetch.
+    private static double RecordsOf(PartitionData data) => (data.SourceEndOffset - data.EndOffset) switch
+    {
+        _ when data.SourceEndOffset < 0 => double.NaN,
+        <= 0 => (MirrorState)data.State == MirrorState.Mirroring ? 0 : double.NaN,
+        var lag => lag,
+    };
 
     private static Measurement<double> Measure(TopicData topic, double value) =>
         new(value, new("mirror", topic.Mirror), new KeyValuePair<string, object?>("topic", topic.Name));

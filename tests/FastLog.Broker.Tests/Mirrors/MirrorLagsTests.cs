@@ -36,6 +36,18 @@ public sealed class MirrorLagsTests
     }
 
     [Theory]
+    [InlineData(MirrorState.Mirroring, 0)]
+    [InlineData(MirrorState.Waiting, double.NaN)]
+    [InlineData(MirrorState.Paused, double.NaN)]
+    public void Only_a_partition_that_copies_is_no_record_behind(MirrorState state, double expected)
+    {
+        var level = Led(0, lagMs: 0);
+        (level.EndOffset, level.State) = (level.SourceEndOffset, (sbyte)state);
+
+        Assert.Equal(expected, Assert.Single(_lags.InRecords(Told(level))).Value);
+    }
+
+    [Theory]
     [InlineData(MirrorState.Switching)]
     [InlineData(MirrorState.Switched)]
     public void A_topic_that_no_longer_copies_has_no_lag(MirrorState state)
