@@ -13,6 +13,8 @@ public static class AclMistakes
         _ when !IsPrincipal(acl.Principal) =>
             $"The principal '{acl.Principal}' matches nobody. Write it as User:carol, with a capital U and no space, "
             + "or as User:* for everyone.",
+        _ when acl.Principal.EndsWith('*') && !acl.Principal.EndsWith(":*", StringComparison.Ordinal) =>
+            $"The principal '{acl.Principal}' is no pattern. Add an ACL for each user, or write User:* for everyone.",
         _ when !IsHost(acl.Host) =>
             $"The host '{acl.Host}' matches no client. Give *, an IP address, or a range such as 10.0.0.0/8.",
 

@@ -36,6 +36,7 @@ public sealed class AclMistakesTests
         AclBinding[] mistaken =
         [
             Sound with { Principal = "user:carol" },
+            Sound with { Principal = "User:car*" },
             Sound with { ResourceName = "ord*" },
             Sound with { ResourceName = "orders " },
             Sound with { ResourceName = "*", PatternType = AclPatternType.Prefixed },
@@ -48,7 +49,8 @@ public sealed class AclMistakesTests
         var export = await TeamExport.ReadAsync(root, [], [], Wait.Timeout());
         Assert.True(await ApplyAsync(export.File.ToYaml()) is { Changes: [], Problems: [] });
 
-        await ApplyAsync("acls: [{ principal: carol, operations: [] }, { principal: 'user:carol', operations: [] }]");
+        await ApplyAsync("acls: [{ principal: carol, operations: [] }, { principal: 'user:carol', operations: [] }, "
+            + "{ principal: 'car*', operations: [] }]");
         Assert.Empty(await root.DescribeAclsAsync(new()));
 
         Task<TeamApply> ApplyAsync(string text) =>
