@@ -133,7 +133,7 @@ internal static class MoveApi
             {
                 throw new ApiException(
                     StatusCodes.Status409Conflict,
-                    $"{move.Topic}-{move.Partition} has changed since the preview. Plan again.");
+                    $"{move.Topic}-{move.Partition} has changed since the preview, or is hidden from you. Plan again.");
             }
         }
 
