@@ -16,10 +16,11 @@ readonly work=$PWD/artifacts/arm64
 # With code mapped twice, to write and to execute, qemu would not notice when the runtime changes it.
 readonly emulator=(qemu-aarch64 -L "$work/root" -E DOTNET_EnableWriteXorExecute=0)
 
-# qemu 7.2 has neither io_setup nor cachestat. These tests need those calls; the others use what replaces them.
+# qemu 7.2 has neither io_setup nor cachestat, and ignores offers of memory. These tests need those calls; the others
+# use what replaces them.
 readonly beyond_emulator=(-method- '*.DiskBatchTests.The_kernel_takes_syncs_*'
   -method- '*.ReadAheadTests.The_kernel_reads_nothing_ahead' -method- '*.ReadAheadTests.A_read_from_memory_*'
-  -method- '*.ReadAheadTests.Beside_commits_*')
+  -method- '*.ReadAheadTests.Beside_commits_*' -method- '*.HistoryTests.Linux_takes_offered_pages_*')
 
 unpack_libraries() {
   local deb apt=(apt-get -qq -o APT::Architecture=arm64 -o APT::Architectures=arm64 -o "APT::Sandbox::User=$(id -un)"
