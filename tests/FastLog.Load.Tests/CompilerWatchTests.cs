@@ -19,7 +19,8 @@ public sealed class CompilerWatchTests : IDisposable
         SetThread(1, 10, "data-plane-kafk", 1_070);
         SetThread(1, 11, "C2 CompilerThre", 5_020);
         File.Delete($"{_proc}/1/task/12/stat");
-        SetThread(2, 20, ".NET Tiered Com", 10);
+        SetThread(2, 20, ".NET Tiered Com", 4);
+        SetThread(2, 21, ".NET Tiered JIT", 6);
 
         Assert.Equal(0.3, watch.ReadShare());
     }

@@ -5,8 +5,9 @@ namespace FastLog.Load.Measuring;
 /// <param name="procFolder">Where the kernel keeps its files.</param>
 internal sealed class CompilerWatch(IReadOnlyList<int> pids, string procFolder = "/proc")
 {
-    // The kernel cuts a thread's name to 15 characters, and shows it in parentheses.
-    private static readonly string[] CompilerNames = ["(C1 CompilerThre)", "(C2 CompilerThre)", "(.NET Tiered Com)"];
+    // The kernel cuts a thread's name to 15 characters, and shows it in parentheses. .NET 11 ends the name with
+    // "JIT", and earlier versions end it with "Com".
+    private static readonly string[] CompilerNames = ["(C1 CompilerThre)", "(C2 CompilerThre)", "(.NET Tiered "];
 
     // Compiler threads end when they are idle, so each thread is compared with its own earlier time.
     private readonly Dictionary<string, long> _ticksAtStart =
