@@ -1,3 +1,4 @@
+using System.IO.Enumeration;
 using System.Text;
 using FastLog.Client;
 using FastLog.Configs;
@@ -51,10 +52,13 @@ public abstract class LostClusterTests : IAsyncLifetime
     private protected static Dictionary<string, string> Configs(params string[] pairs) =>
         pairs.Select(pair => pair.Split('=')).ToDictionary(pair => pair[0], pair => pair[1]);
 
+    // A broker may remove a folder meanwhile. One listing of the whole store passes over that; one of the folder fails.
     private protected string[] Objects(string folder, string suffix) =>
     [
-        .. Directory.GetDirectories(StorePath, $"{folder}-*")
-            .SelectMany(path => Directory.GetFiles(path, $"*{suffix}", SearchOption.AllDirectories)).Order(),
+        .. Directory.GetFiles(StorePath, $"*{suffix}", SearchOption.AllDirectories)
+            .Where(path => Path.GetRelativePath(StorePath, path).Split('/') is [var top, _, ..]
+                && FileSystemName.MatchesSimpleExpression($"{folder}-*", top, ignoreCase: false))
+            .Order(),
     ];
 
     private protected async Task LoseAsync()

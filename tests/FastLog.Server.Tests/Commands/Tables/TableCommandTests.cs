@@ -119,8 +119,9 @@ public sealed class TableCommandTests : IAsyncLifetime
         await RefuseAsync($"{Create} --values text --partition-by hour", 1, "--partition-by day: give the same");
 
         // The warehouse keeps a file of its own beside the namespace.
-        IEnumerable<string> Files() => Directory.GetDirectories($"{_scratch.Path}/data-iceberg")
-            .SelectMany(folder => Directory.GetFiles(folder, "*", SearchOption.AllDirectories));
+        IEnumerable<string> Files() => Directory
+            .GetFiles($"{_scratch.Path}/data-iceberg", "*", SearchOption.AllDirectories)
+            .Where(path => Path.GetDirectoryName(path) != $"{_scratch.Path}/data-iceberg");
     }
 
     [Fact]
