@@ -27,6 +27,16 @@ public sealed class SaslCommandTests(SaslBroker broker) : IClassFixture<SaslBrok
     }
 
     [Fact]
+    public async Task A_new_name_cannot_end_with_a_space()
+    {
+        var refused = await broker.CommandAsync("$fastlog user add 'eve '", "eve-secret\n");
+
+        Assert.NotEqual(0, refused.ExitCode);
+        Assert.Contains("ends with a space", refused.Errors, StringComparison.Ordinal);
+        Assert.DoesNotContain("eve", await SucceedAsync("$fastlog user list"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_token_is_made_used_renewed_and_ended()
     {
         using var created = JsonDocument.Parse(await SucceedAsync("$fastlog token create --renewer alice --json"));

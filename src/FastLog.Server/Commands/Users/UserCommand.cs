@@ -89,10 +89,16 @@ internal static class UserCommand
             var password = PasswordInput.Read($"Password for {ShownText.Of(user)}: ");
             await using var admin = ClientCommand.Connect(parsed);
             var users = await admin.DescribeUsersAsync(cancellationToken).ConfigureAwait(false);
+            var exists = users.Any(known => known.Name == user);
+            if (!exists && user != user.Trim())
+            {
+                throw new FormatException($"The name '{ShownText.Of(user)}' begins or ends with a space. Remove it.");
+            }
+
             await admin.SetPasswordAsync(
                 user, password, ChosenOf(parsed.GetValue(mechanisms)!), parsed.GetValue(iterations), cancellationToken)
                 .ConfigureAwait(false);
-            Console.WriteLine(users.Any(known => known.Name == user)
+            Console.WriteLine(exists
                 ? $"user {ShownText.Of(user)} has a new password"
                 : $"added user {ShownText.Of(user)}");
         });
