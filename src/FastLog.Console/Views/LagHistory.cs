@@ -24,7 +24,7 @@ internal sealed class LagHistory
     public static IEnumerable<LagSample> Join(GroupLag lag, IEnumerable<PastLag> past, IReadOnlyList<LagSample> own)
     {
         var isShared = lag.Group.Type == "share";
-        var partitionsCount = lag.Partitions.Count(one => one.Lag >= 0 || one.IsMissing);
+        var partitionsCount = lag.Partitions.Count(one => one.Lag >= 0 || one.IsUnanswered);
         var totals =
             from part in past
             where own.Count == 0 || part.AtMs < own[0].AtMs
@@ -86,8 +86,8 @@ internal sealed class LagHistory
         }
     }
 
-    // A total without some partitions would be drawn as a group that catches up.
-    private static bool IsWhole(GroupLag lag) => lag is { Total: not null, IsPartial: false };
+    // A total without the partitions of a silent leader would be drawn as a group that catches up.
+    private static bool IsWhole(GroupLag lag) => lag.Total is not null && !lag.Partitions.Any(one => one.IsUnanswered);
 
     private static LagSample SampleOf(GroupLag lag, long nowMs) => new(
         nowMs,

@@ -20,9 +20,12 @@ public sealed record PartitionLag(
     /// truncation of the log it is 0.</summary>
     public long? Lag => ShareLag ?? (Committed is null ? null : UnreadCount);
 
-    /// <summary>Whether a total leaves it out: its leader did not tell where its log ends, or it has records and a
-    /// share group has yet to choose where it begins.</summary>
-    public bool IsMissing => Lag is null && (End is null || (IsShared && UnreadCount > 0));
+    /// <summary>Whether its lag is not known because its leader did not tell where its log ends.</summary>
+    public bool IsUnanswered => End is null && Lag is null;
+
+    /// <summary>Whether a total leaves it out: it is unanswered, or it has records and a share group has yet to choose
+    /// where it begins.</summary>
+    public bool IsMissing => IsUnanswered || (Lag is null && IsShared && UnreadCount > 0);
 
     /// <summary>Whether the group is a share group, which never commits.</summary>
     internal bool IsShared { get; init; }

@@ -140,5 +140,5 @@ public sealed record GroupStanding(long? BehindMs, long Expired, bool HasMembers
         told.Trend is LagTrend.CaughtUp or LagTrend.KeepingUp or LagTrend.CatchingUp
         && (BeyondEnd is not null
             || (Uncommitted > 0 && told.UncommittedRecords == 0)
-            || Partitions.Any(one => one.End is null || one.IsMissing));
+            || Partitions.Any(one => one.End is null));
 }

@@ -6,6 +6,7 @@ using FastLog.Operations.Groups;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security.Authorization;
+using FastLog.WebConsole.Views;
 
 namespace FastLog.WebConsole.Tests.Api;
 
@@ -49,6 +50,7 @@ public sealed class LagTests(LagTests.Node node) : IClassFixture<LagTests.Node>
 
         Assert.Equal([null, 0], lag.Partitions.Select(one => one.Lag));
         Assert.True(lag.IsPartial);
+        Assert.NotEmpty(new LagHistory().Watch(lag, nowMs: 0));
     }
 
     [Fact]

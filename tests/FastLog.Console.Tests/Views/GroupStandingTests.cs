@@ -24,8 +24,10 @@ public sealed class GroupStandingTests
     public void A_queue_without_members_does_not_keep_up(LagTrend told, string state, string label)
     {
         var waiting = Behind(0, 1_000) with { IsShared = true, ShareLag = 70 };
+        var unbegun = new PartitionLag(new("orders", 1), null, 70, null) { IsShared = true };
 
         Assert.Equal(label, GroupStanding.Of([waiting], state).With(new(told)).Label);
+        Assert.Equal(label, GroupStanding.Of([waiting, unbegun], state).With(new(told)).Label);
     }
 
     [Theory]
