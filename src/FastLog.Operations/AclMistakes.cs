@@ -13,13 +13,11 @@ public static class AclMistakes
         _ when !IsPrincipal(acl.Principal) =>
             $"The principal '{acl.Principal}' matches nobody. Write it as User:carol, with a capital U and no space, "
             + "or as User:* for everyone.",
-        _ when acl.Principal.EndsWith('*') && !acl.Principal.EndsWith(":*", StringComparison.Ordinal) =>
+        _ when acl.Principal.Split(':', 2)[1] is [_, .., '*'] =>
             $"The principal '{acl.Principal}' is no pattern. Add an ACL for each user, or write User:* for everyone.",
         _ when !IsHost(acl.Host) =>
             $"The host '{acl.Host}' matches no client. Give *, an IP address, or a range such as 10.0.0.0/8.",
-
-        // The prefix "team a " is how one names the group "team a billing" without "team accounts".
-        _ when !IsTrimmed(acl.PatternType == AclPatternType.Prefixed ? acl.ResourceName.TrimEnd() : acl.ResourceName) =>
+        _ when !IsTrimmed(acl.ResourceName) && !IsPrefixOfWords(acl) =>
             $"The resource name '{acl.ResourceName}' begins or ends with a space. Remove it.",
         { PatternType: AclPatternType.Prefixed, ResourceName: AclBinding.Wildcard } =>
             "The resource name * means all only with the pattern Literal, not as a prefix.",
@@ -33,6 +31,10 @@ public static class AclMistakes
     private static bool IsPrincipal(string text) =>
         text.Split(':', 2) is [{ Length: > 0 } type, { Length: > 0 } name] && IsTrimmed(type) && IsTrimmed(name)
         && (type == "User" || !type.Equals("User", StringComparison.OrdinalIgnoreCase));
+
+    // The prefix "team a " is how one names the group "team a billing" without "team accounts".
+    private static bool IsPrefixOfWords(AclBinding acl) => acl.PatternType == AclPatternType.Prefixed
+        && acl.ResourceName.TrimEnd(' ') is { Length: > 0 } words && IsTrimmed(words);
 
     // A text such as 10.1 parses as an address too, but brokers compare it with 10.0.0.1.
     private static bool IsHost(string text) => text == AclBinding.Wildcard || HostRange.Parse(text) is not null

@@ -28,6 +28,19 @@ public sealed class AclMistakesTests
             isTaken,
             AclMistakes.Find(Sound with { ResourceType = type, PatternType = pattern, ResourceName = "a " }) is null);
 
+    [Theory]
+    [InlineData("User:carol", "billing-\r")]
+    [InlineData("User:carol", " ")]
+    [InlineData("User:team:*", "billing-")]
+    public void A_prefixed_ACL_on_groups_is_checked_too(string principal, string prefix) =>
+        Assert.NotNull(AclMistakes.Find(Sound with
+        {
+            Principal = principal,
+            ResourceType = AclResourceType.Group,
+            PatternType = AclPatternType.Prefixed,
+            ResourceName = prefix,
+        }));
+
     [Fact]
     public async Task A_file_adds_no_such_ACL_but_keeps_and_prunes_those_that_are_stored()
     {
