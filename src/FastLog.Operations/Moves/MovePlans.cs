@@ -65,9 +65,12 @@ public static class MovePlans
     public static Reassignment PreferredLeaders(ClusterLayout layout) =>
         To(layout, layout.Placed().ToDictionary(placed => placed.Partition, placed => placed.Replicas));
 
-    /// <summary>Puts partitions back where they were before they moved.</summary>
+    /// <summary>Puts partitions back where they were before they moved. It leaves those alone that were only named as
+    /// staying behind, because somebody else may have moved them since.</summary>
     public static Reassignment Undo(ClusterLayout layout, IEnumerable<PartitionMove> moved) => To(
-        layout, moved.ToDictionary(move => new TopicAndPartition(move.Topic, move.Partition), move => move.Replicas));
+        layout,
+        moved.Where(move => move.Error is null || !move.Replicas.SequenceEqual(move.NewReplicas))
+            .ToDictionary(move => new TopicAndPartition(move.Topic, move.Partition), move => move.Replicas));
 
     /// <summary>Puts one partition on these brokers, and has the first one lead it if its preference allows.</summary>
     /// <exception cref="KafkaException">There is no such partition, or it cannot lie there.</exception>

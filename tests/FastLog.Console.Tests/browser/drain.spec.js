@@ -65,6 +65,9 @@ test("a drain names a partition that came after its preview", async ({ page, use
   await user.sees("moved 1 of 2 partitions. late-0: came to broker 3 after the plan was made");
   await user.act("Uncordon");
   await expect.poll(isCordoned).toBe(false);
+  await finish(first.client("cluster", "reassign", "--topic", "late", "--replicas", "1", "--execute"));
+  await user.click("Plan the way back");
+  await expect(user.rows("Planned moves")).toHaveText([/early-0/]);
   for (const topic of ["early", "late"]) await first.api("DELETE", `topics/${topic}`);
 });
 
