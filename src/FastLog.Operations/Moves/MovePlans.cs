@@ -65,12 +65,17 @@ public static class MovePlans
     public static Reassignment PreferredLeaders(ClusterLayout layout) =>
         To(layout, layout.Placed().ToDictionary(placed => placed.Partition, placed => placed.Replicas));
 
-    /// <summary>Puts partitions back where they were before they moved. It leaves those alone that were only named as
-    /// staying behind, because somebody else may have moved them since.</summary>
-    public static Reassignment Undo(ClusterLayout layout, IEnumerable<PartitionMove> moved) => To(
-        layout,
-        moved.Where(move => move.Error is null || !move.Replicas.SequenceEqual(move.NewReplicas))
-            .ToDictionary(move => new TopicAndPartition(move.Topic, move.Partition), move => move.Replicas));
+    /// <summary>Puts partitions back where they were before they moved. One whose move failed counts only if it has
+    /// arrived all the same. If it lies elsewhere, somebody else has put it there.</summary>
+    public static Reassignment Undo(ClusterLayout layout, IEnumerable<PartitionMove> moved)
+    {
+        var back =
+            from move in moved
+            join now in layout.Partitions on new TopicAndPartition(move.Topic, move.Partition) equals now.Partition
+            where move.Error is null || now.Metadata.Replicas.ToHashSet().SetEquals(move.NewReplicas)
+            select (now.Partition, move.Replicas);
+        return To(layout, back.ToDictionary());
+    }
 
     /// <summary>Puts one partition on these brokers, and has the first one lead it if its preference allows.</summary>
     /// <exception cref="KafkaException">There is no such partition, or it cannot lie there.</exception>

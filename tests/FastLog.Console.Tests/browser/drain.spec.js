@@ -26,6 +26,9 @@ test("a cancelled drain says who cancelled it, and that its broker is still cord
   await user.inspect("cancelled-drain");
   await user.act("Uncordon");
   await expect.poll(isCordoned).toBe(false);
+  // The way back does not undo what somebody else has done since.
+  await finish(first.client("cluster", "reassign", "--topic", "archive", "--replicas", "1", "--execute"));
+  expect((await first.api("GET", "reassignments/plan?plan=undo")).partitions).toEqual([]);
   await first.api("DELETE", "topics/archive");
 });
 
