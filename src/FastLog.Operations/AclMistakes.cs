@@ -13,7 +13,7 @@ public static class AclMistakes
         _ when !IsPrincipal(acl.Principal) =>
             $"The principal '{acl.Principal}' matches nobody. Write it as User:carol, with a capital U and no space, "
             + "or as User:* for everyone.",
-        _ when acl.Principal.Split(':', 2)[1] is [_, .., '*'] =>
+        _ when acl.Principal.EndsWith('*') && acl.Principal != AclBinding.Everyone =>
             $"The principal '{acl.Principal}' is no pattern. Add an ACL for each user, or write User:* for everyone.",
         _ when !IsHost(acl.Host) =>
             $"The host '{acl.Host}' matches no client. Give *, an IP address, or a range such as 10.0.0.0/8.",

@@ -32,6 +32,7 @@ public sealed class AclMistakesTests
     [InlineData("User:carol", "billing-\r")]
     [InlineData("User:carol", " ")]
     [InlineData("User:team:*", "billing-")]
+    [InlineData("Group:*", "billing-")]
     public void A_prefixed_ACL_on_groups_is_checked_too(string principal, string prefix) =>
         Assert.NotNull(AclMistakes.Find(Sound with
         {
