@@ -103,12 +103,12 @@ public sealed record GroupStanding(long? BehindMs, long Expired, bool HasMembers
         Outlook = told switch
         {
             null => Outlook,
-            _ when (Outlook.Trend == LagTrend.CaughtUp && !KnowsMore(told)) || IsTooGood(told) =>
-                Outlook with { KeepsRebalancing = told.KeepsRebalancing },
             // Only members can take records from a queue, however lately these came.
             { Trend: LagTrend.CaughtUp or LagTrend.KeepingUp or LagTrend.CatchingUp }
                 when !HasMembers && Partitions.Any(one => one is { IsShared: true, Lag: > 0 }) =>
                 told with { Trend = LagTrend.Stalled, CaughtUpInMs = null },
+            _ when (Outlook.Trend == LagTrend.CaughtUp && !KnowsMore(told)) || IsTooGood(told) =>
+                Outlook with { KeepsRebalancing = told.KeepsRebalancing },
             // What is unread has come since the broker looked.
             { Trend: LagTrend.CaughtUp } when IsWatchedAsOne || BehindMs is > 0 and <= OutlookAgeMsMax =>
                 told with { Trend = LagTrend.KeepingUp },
@@ -134,11 +134,11 @@ public sealed record GroupStanding(long? BehindMs, long Expired, bool HasMembers
 
     private bool KnowsMore(GroupOutlook? told) => IsRebalancing && told is { UncommittedRecords: > 0 };
 
-    /// <summary>Whether good news leaves out a partition: one whose leader does not answer, or one that FastLog up to
-    /// 0.7.0 does not watch.</summary>
+    /// <summary>Whether good news leaves out a partition: one whose leader does not answer, one that a queue's last
+    /// worker never began, or one that FastLog up to 0.7.0 does not watch.</summary>
     private bool IsTooGood(GroupOutlook told) =>
         told.Trend is LagTrend.CaughtUp or LagTrend.KeepingUp or LagTrend.CatchingUp
         && (BeyondEnd is not null
             || (Uncommitted > 0 && told.UncommittedRecords == 0)
-            || Partitions.Any(one => one.End is null));
+            || Partitions.Any(one => one.End is null || (one.IsMissing && !HasMembers)));
 }

@@ -30,6 +30,15 @@ public sealed class GroupStandingTests
         Assert.Equal(label, GroupStanding.Of([waiting, unbegun], state).With(new(told)).Label);
     }
 
+    [Fact]
+    public void Nor_does_one_whose_last_worker_never_began_a_partition()
+    {
+        var done = new PartitionLag(new("orders", 0), 70, 70, null) { IsShared = true, ShareLag = 0 };
+        var unbegun = new PartitionLag(new("orders", 1), null, 70, null) { IsShared = true };
+
+        Assert.Equal("no trend yet", GroupStanding.Of([done, unbegun], "Empty").With(new(LagTrend.KeepingUp)).Label);
+    }
+
     [Theory]
     [InlineData(LagTrend.CaughtUp, "no trend yet")]
     [InlineData(LagTrend.KeepingUp, "no trend yet")]
