@@ -29,7 +29,7 @@ public sealed class RecordHeaders : IReadOnlyList<ConsumedHeader>
     public void Add(string key, byte[]? value)
     {
         ArgumentNullException.ThrowIfNull(key);
-        All.Add(new ConsumedHeader(key, value is null ? default(ReadOnlyMemory<byte>?) : value));
+        All.Add(new ConsumedHeader(key, value));
     }
 
     /// <summary>Adds a header of text, as UTF-8.</summary>

@@ -50,7 +50,7 @@ public sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>, IAsyncDisp
     public ValueTask DisposeAsync() => _ownsUntyped ? Untyped.DisposeAsync() : ValueTask.CompletedTask;
 
     private static RecordHeader Encode(ConsumedHeader header) => header.Value is { } value
-        ? new RecordHeader(Encoding.UTF8.GetBytes(header.Key), value)
+        ? new RecordHeader(Encoding.UTF8.GetBytes(header.Key), value.Memory)
         : new RecordHeader(Encoding.UTF8.GetBytes(header.Key));
 
     private async ValueTask<ProducerRecord> SerializeAsync(
@@ -71,11 +71,11 @@ public sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>, IAsyncDisp
                 .ConfigureAwait(false);
         }
 
-        var bytes = new ReadOnlyMemory<byte>(output.WrittenSpan.ToArray());
+        var bytes = output.WrittenSpan.ToArray().AsMemory();
         return new ProducerRecord
         {
-            Key = record.Key is null ? default(ReadOnlyMemory<byte>?) : bytes[..keyBytes],
-            Value = record.Value is null ? default(ReadOnlyMemory<byte>?) : bytes[keyBytes..],
+            Key = record.Key is null ? default(RecordBytes) : bytes[..keyBytes],
+            Value = record.Value is null ? default(RecordBytes) : bytes[keyBytes..],
             Headers = headers.Count == 0 ? [] : headers.Select(Encode).ToArray(),
             Partition = record.Partition,
             TimestampMs = record.TimestampMs,

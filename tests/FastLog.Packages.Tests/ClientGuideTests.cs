@@ -69,23 +69,29 @@ public sealed class ClientGuideTests(PackageFeed feed)
     }
 
     [Fact]
-    public async Task The_compiler_warns_of_empty_memory_that_would_be_stored_as_null()
+    public async Task The_compiler_refuses_a_null_that_would_become_empty_memory()
     {
-        string[] warned =
+        string[] refused =
         [
-            "Key = ReadOnlyMemory<byte>.Empty", "Value = Memory<byte>.Empty", "Value = default(ReadOnlyMemory<byte>)",
-            "Value = old.Key ?? ReadOnlyMemory<byte>.Empty", "Key = old.Partition > 0 ? old.Key : Memory<byte>.Empty",
+            "Value = n > 0 ? null : memory", "Key = n > 0 ? memory : array", "Value = n > 0 ? array.AsMemory() : null",
+            "Value = n switch { 0 => null, _ => memory }",
         ];
-        string[] clear = ["Value = null", "Value = default", "Value = Array.Empty<byte>()", "Value = old.Key"];
+        string[] clear =
+        [
+            "Value = null", "Value = array", "Value = ReadOnlyMemory<byte>.Empty", "Value = n > 0 ? null : old.Key",
+            "Value = n > 0 ? (RecordBytes?)null : memory", "Key = n > 0 ? memory : (RecordBytes?)array",
+            "Value = n > 0 ? new byte[1] : memory",
+        ];
         var project = feed.NewProject("Empty");
         project.AddPackages("FastLog.Client.Hosting");
-        project.Write("Lines.cs", string.Join('\n', warned.Concat(clear).Select((line, i) =>
-            $"class C{i} {{ object Of(FastLog.Client.ProducerRecord old) => old with {{ {line} }}; }}")));
+        project.Write("Lines.cs", "using FastLog.Client; " + string.Join('\n', refused.Concat(clear).Select((line, i) =>
+            $"class C{i} {{ object Of(ProducerRecord old, int n, ReadOnlyMemory<byte> memory, byte[]? array) "
+            + $"=> old with {{ {line} }}; }}")));
 
         var failure = await Assert.ThrowsAsync<TrueException>(project.BuildAsync);
 
-        var lines = Regex.Matches(failure.Message, @"\((\d+),\d+\): error FASTLOG001").Select(m => m.Groups[1].Value);
-        Assert.Equal(["1", "2", "3", "4", "5"], lines.Distinct().Order());
+        var lines = Regex.Matches(failure.Message, @"\((\d+),\d+\): error FASTLOG002").Select(m => m.Groups[1].Value);
+        Assert.Equal(["1", "2", "3", "4"], lines.Distinct().Order());
     }
 
     private static string Id(string span, string label) =>

@@ -6,7 +6,11 @@ namespace FastLog.Client;
 /// <summary>A header of a consumed record.</summary>
 /// <param name="Key">Its key.</param>
 /// <param name="Value">Its value, or null.</param>
-public readonly record struct ConsumedHeader(string Key, ReadOnlyMemory<byte>? Value);
+public readonly record struct ConsumedHeader(string Key, RecordBytes? Value)
+{
+    /// <summary>Its value, or null.</summary>
+    public RecordBytes? Value { get; init => field = RecordBytes.OrNull(value); } = RecordBytes.OrNull(Value);
+}
 
 /// <summary>A record that was read, as an object of its own.</summary>
 public sealed record ConsumedRecord
@@ -27,10 +31,10 @@ public sealed record ConsumedRecord
     public required TimestampType TimestampType { get; init; }
 
     /// <summary>The key, or null.</summary>
-    public ReadOnlyMemory<byte>? Key { get; init; }
+    public RecordBytes? Key { get; init => field = RecordBytes.OrNull(value); }
 
     /// <summary>The value, or null.</summary>
-    public ReadOnlyMemory<byte>? Value { get; init; }
+    public RecordBytes? Value { get; init => field = RecordBytes.OrNull(value); }
 
     /// <summary>The headers, in their order.</summary>
     public IReadOnlyList<ConsumedHeader> Headers { get; init; } = [];
@@ -61,7 +65,6 @@ public sealed record ConsumedRecord
         };
     }
 
-    // A bare null would be taken for a null array, which converts to empty memory.
-    private static ReadOnlyMemory<byte>? Copy(ReadOnlySpan<byte> bytes, bool isNull, CopyBlocks? blocks) =>
-        isNull ? default(ReadOnlyMemory<byte>?) : blocks?.Copy(bytes) ?? bytes.ToArray();
+    private static RecordBytes Copy(ReadOnlySpan<byte> bytes, bool isNull, CopyBlocks? blocks) =>
+        isNull ? default(RecordBytes) : blocks?.Copy(bytes) ?? bytes.ToArray();
 }

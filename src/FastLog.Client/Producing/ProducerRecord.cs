@@ -3,15 +3,14 @@ using FastLog.Records;
 namespace FastLog.Client;
 
 /// <summary>A record to be stored.</summary>
-/// <remarks>A null array as key or value is stored as null. C# turns it into <see cref="ReadOnlyMemory{T}.Empty"/>, so
-/// that stands for null too. For a key or value of no bytes, give an empty array.</remarks>
+/// <remarks>A null array as key or value is stored as null, and empty memory as no bytes.</remarks>
 public sealed record ProducerRecord
 {
     /// <summary>The key; null for none.</summary>
-    public ReadOnlyMemory<byte>? Key { get; init => field = NullIfNoArray(value); }
+    public RecordBytes? Key { get; init => field = RecordBytes.OrNull(value); }
 
     /// <summary>The value; null is a tombstone in a compacted topic.</summary>
-    public ReadOnlyMemory<byte>? Value { get; init => field = NullIfNoArray(value); }
+    public RecordBytes? Value { get; init => field = RecordBytes.OrNull(value); }
 
     /// <summary>The headers.</summary>
     public IReadOnlyList<RecordHeader> Headers { get; init; } = [];
@@ -21,9 +20,6 @@ public sealed record ProducerRecord
 
     /// <summary>When it happened, in ms since 1970, or -1 for now.</summary>
     public long TimestampMs { get; init; } = TopicProducer.Now;
-
-    private static ReadOnlyMemory<byte>? NullIfNoArray(ReadOnlyMemory<byte>? bytes) =>
-        bytes is { } memory && !memory.Equals(ReadOnlyMemory<byte>.Empty) ? bytes : default(ReadOnlyMemory<byte>?);
 }
 
 /// <summary>Where a record was stored.</summary>

@@ -45,11 +45,11 @@ public sealed class ShareRecord
     /// <summary>How long its lock holds after the fetch, and after each renewal.</summary>
     public TimeSpan LockDuration => TimeSpan.FromMilliseconds(Acquisition.LockDurationMs);
 
-    /// <summary>The key; empty when it is null, which <see cref="View"/> tells.</summary>
-    public ReadOnlyMemory<byte> Key => _bytes.AsMemory(0, Math.Max(0, _keyLength));
+    /// <summary>The key. <see cref="RecordBytes.IsNull"/> says whether the record has none.</summary>
+    public RecordBytes Key => Part(0, _keyLength);
 
-    /// <summary>The value; empty when it is null, which <see cref="View"/> tells.</summary>
-    public ReadOnlyMemory<byte> Value => _bytes.AsMemory(Math.Max(0, _keyLength), Math.Max(0, _valueLength));
+    /// <summary>The value. <see cref="RecordBytes.IsNull"/> says whether it is a tombstone.</summary>
+    public RecordBytes Value => Part(Math.Max(0, _keyLength), _valueLength);
 
     /// <summary>The headers, for <c>foreach</c>.</summary>
     public RecordHeaderEnumerator Headers => View.Headers;
@@ -104,4 +104,7 @@ public sealed class ShareRecord
 
     /// <summary>Topic, partition and offset.</summary>
     public override string ToString() => $"{Topic}-{Partition}@{Offset}";
+
+    private RecordBytes Part(int start, int length) =>
+        length == Null ? default(RecordBytes) : _bytes.AsMemory(start, length);
 }
