@@ -24,7 +24,6 @@ internal sealed class ProduceRun(ProducerOptions options) : IDeliveryHandler
     private long _recordsCommitted;
     private int _linesLeft = int.MaxValue;
     private string? _failure;
-    private bool _hasWarnedOfDecoded;
     private bool? _takesRecords;
     private TopicRetention? _retention;
 
@@ -238,21 +237,22 @@ internal sealed class ProduceRun(ProducerOptions options) : IDeliveryHandler
         return target.TryAppend(
             Partition == TopicProducer.AnyPartition ? record.Partition : Partition,
             record.TimestampMs,
-            PartOf(KeyEncoder, record.Key, record.KeyJson, lineNumber),
+            PartOf(KeyEncoder, record.Key, record.KeyJson, "key", lineNumber),
             record.Key is null,
-            PartOf(ValueEncoder, record.Value, record.ValueJson, lineNumber),
+            PartOf(ValueEncoder, record.Value, record.ValueJson, "value", lineNumber),
             record.Value is null,
             Headers.Length == 0 ? headers : [.. headers, .. Headers]);
     }
 
-    private ReadOnlySpan<byte> PartOf(RecordEncoder? encoder, byte[]? bytes, byte[]? json, long lineNumber)
+    private static ReadOnlySpan<byte> PartOf(
+        RecordEncoder? encoder, byte[]? bytes, byte[]? json, string name, long lineNumber)
     {
-        if (encoder is null && json is not null && ReferenceEquals(bytes, json) && !_hasWarnedOfDecoded)
+        // Stored as text, decoded data would be unreadable to the deserializers of its topic.
+        if (encoder is null && json is not null && ReferenceEquals(bytes, json))
         {
-            _hasWarnedOfDecoded = true;
-            options.Logger.LogWarning(
-                "line {Line}: storing keyJson or valueJson as text; add --key-schema or --value-schema to encode it",
-                lineNumber);
+            throw new InvalidDataException(
+                $"line {lineNumber}: {name}Json is decoded data; add --{name}-schema to encode it, "
+                + "or copy the stored bytes by consuming without --decode");
         }
 
         return encoder is null || bytes is null ? bytes : encoder.Encode(json ?? bytes, lineNumber);

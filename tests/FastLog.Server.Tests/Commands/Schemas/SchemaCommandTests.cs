@@ -101,6 +101,27 @@ public sealed class SchemaCommandTests : IAsyncLifetime
         Assert.Contains("the value of t-0 at offset 3 is printed as it is stored", errors);
     }
 
+    [Theory]
+    [InlineData("key")]
+    [InlineData("value")]
+    public async Task Decoded_data_is_copied_through_its_schema_or_refused(string part)
+    {
+        Save("order.avsc", Order);
+        Save("lines", """{"id":7}|{"id":8}""");
+        await _shell.SucceedAsync("fastlog schema register order order.avsc");
+        await _shell.SucceedAsync($"fastlog produce t -K | --{part}-schema order@1 --file lines");
+        Save("decoded", await _shell.SucceedAsync("fastlog consume t --json --decode"));
+
+        var (exitCode, _, errors) = await _shell.RunAsync("fastlog produce copy --json --file decoded");
+        await _shell.SucceedAsync($"fastlog produce copy --json --file decoded --{part}-schema order@1");
+
+        Assert.Equal(1, exitCode);
+        Assert.Contains($"line 1: {part}Json is decoded data; add --{part}-schema", errors);
+        Assert.Equal(
+            await _shell.SucceedAsync("fastlog consume t -f %k|%s"),
+            await _shell.SucceedAsync("fastlog consume copy -f %k|%s"));
+    }
+
     [Fact]
     public async Task Blank_lines_are_passed_over_and_still_counted()
     {
