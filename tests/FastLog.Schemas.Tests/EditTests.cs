@@ -8,6 +8,10 @@ public sealed class EditTests
 {
     private const string NaNWithPayload = "010000000000f8ff";
 
+    // The item "a" has the field 9, which the schema lacks, and "b" has not. Both lines have it.
+    private const string AnnAndBob = "002a050a016148012a030a0162";
+    private const string TwoLines = "006a0708011201784801" + "6a0708021201794802";
+
     private const string Twins = "[{'type':'record','name':'A','fields':[{'name':'n','type':['int','long']},"
         + "{'name':'t','type':'string'}]},{'type':'record','name':'B','fields':[{'name':'n','type':['int','long']},"
         + "{'name':'t','type':'string'}]}]";
@@ -108,17 +112,31 @@ public sealed class EditTests
     [InlineData("000a01611a0178", "{'b':5}", "001a01781005")]
     [InlineData("003a0161420162", "{}", "00")]
     [InlineData("02020a01614807", "{'t':'b'}", "02020a01624807")]
-    [InlineData("002a060a02616148012a060a0262624802", "{'many':[{'t':'bc'}]}", "002a060a0262634802")]
+    [InlineData(AnnAndBob, "{'many':[{'t':'b'}]}", "002a030a0162")]
+    [InlineData(AnnAndBob, "{'many':[{'t':'c'},{'t':'b'},{'t':'a'}]}", "002a030a01632a030a01622a050a01614801")]
+    [InlineData(AnnAndBob, "{'many':[{'t':'c'},{'t':'a'}]}", "002a030a01632a050a01614801")]
+    [InlineData("002a030a01612a030a0162", "{'many':[{'t':'b'},{'t':'c'}]}", "002a030a01622a030a0163")]
     [InlineData(
-        "006a0708011201784801" + "6a080802120279794802",
-        "{'lines':[{'id':2,'t':'zzx'}]}",
-        "006a09080212037a7a784802")]
+        TwoLines, "{'lines':[{'id':1,'t':'z'},{'id':2,'t':'z'}]}", "006a07080112017a4801" + "6a07080212017a4802")]
     [InlineData(
         "00520a0a016112050a01784801" + "520a0a016212050a01794802",
         "{'named':{'b':{'t':'1'},'a':{'t':'2'}}}",
         "00520a0a016212050a01314802" + "520a0a016112050a01324801")]
     public void Protobuf_keeps_the_fields_that_its_schema_lacks(string before, string json, string after) =>
         Assert.Equal(after, Hex(Proto.FromEditedJson(Convert.FromHexString(before), Sample.Json(json))));
+
+    [Theory]
+    [InlineData(AnnAndBob, "{'many':[{'t':'b'},{'t':'c'}]}")]
+    [InlineData(AnnAndBob, "{'many':[{'t':'bb'},{'t':'c'}]}")]
+    [InlineData(AnnAndBob, "{'many':[{'t':'aa'}]}")]
+    [InlineData("002a050a016148012a030a0161", "{'many':[{'t':'a'}]}")]
+    [InlineData(TwoLines, "{'lines':[{'id':3,'t':'z'},{'id':2,'t':'y'}]}")]
+    [InlineData(TwoLines, "{'lines':[{'id':2,'t':'x'},{'id':3,'t':'y'}]}")]
+    [InlineData(TwoLines, "{'lines':[{'id':2,'t':'y'},{'id':3,'t':'x'}]}")]
+    [InlineData("00520a0a016112050a01784801", "{'named':{'b':{'t':'y'}}}")]
+    public void Fields_that_the_schema_lacks_go_to_no_item_by_a_guess(string before, string json) => Assert.Contains(
+        "unclear which edited item they belong to",
+        Sample.Refusal(() => Proto.FromEditedJson(Convert.FromHexString(before), Sample.Json(json))));
 
     [Theory]
     [InlineData("{\r\n 'a': '\\u00f6'\r\n}", "{'a':'ö','b':1}", "{\r\n 'a': '\\u00f6',\r\n 'b':1\r\n}")]

@@ -41,9 +41,7 @@ internal sealed class ProtobufEditor(ProtoTypes types)
 
         void Write(ProtoField field)
         {
-            var inner = message.IsAny && field.Number == 2 && !changed.Contains(1)
-                ? types.OfUrl(WireReader.Text(after[1].LastOrDefault().Content.Span))
-                : field.Message;
+            var inner = message.IsAny && changed.Contains(1) ? null : InnerOf(message, field, after);
             WriteField(bytes, field, inner, own[field.Number], [.. before[field.Number]], [.. after[field.Number]]);
         }
     }
@@ -52,6 +50,23 @@ internal sealed class ProtobufEditor(ProtoTypes types)
 
     private static List<string> TextsOf(IEnumerable<WireEntry> entries) =>
         [.. entries.Select(one => Encoding.Latin1.GetString(one.Whole.Span))];
+
+    private static Dictionary<int, string> PartsOf(WireEntry item) =>
+        FieldsOf(item.Content).ToDictionary(field => field.Key, field => string.Concat(TextsOf(field)));
+
+    private bool HasUnknownFields(ProtoMessage message, Bytes bytes)
+    {
+        var fields = FieldsOf(bytes);
+        return fields.Any(entries => !message.Fields.TryGetValue(entries.Key, out var field)
+            || (InnerOf(message, field, fields) is { } inner
+                && entries.Any(entry => HasUnknownFields(inner, entry.Content))));
+    }
+
+    /// <summary>The type of the message in a field, if it holds one. That of an Any's value is in its URL.</summary>
+    private ProtoMessage? InnerOf(ProtoMessage message, ProtoField field, ILookup<int, WireEntry> fields) =>
+        message.IsAny && field.Number == 2
+            ? types.OfUrl(WireReader.Text(fields[1].LastOrDefault().Content.Span))
+            : field.Message;
 
     private void WriteField(
         List<byte> bytes,
@@ -65,12 +80,23 @@ internal sealed class ProtobufEditor(ProtoTypes types)
         List<Bytes> stored = field.IsRepeated
             ? [.. own.Select(one => one.Content)]
             : [own.SelectMany(one => one.Content.ToArray()).ToArray()];
-        var pairs = ItemPairs.Of(before.ConvertAll(IdentityOf), after.ConvertAll(IdentityOf));
+        var (shown, edited) = (before.ConvertAll(IdentityOf), after.ConvertAll(IdentityOf));
+        var pairs = ItemPairs.Of(shown, edited);
+        var isMerged = inner is not null && stored.Count == before.Count;
+        if (isMerged && field.IsRepeated
+            && GuessedItems.Of(pairs, shown, edited, was => PartsOf(before[was]), at => PartsOf(after[at]))
+                .Any(was => HasUnknownFields(inner!, stored[was])))
+        {
+            throw new SchemaException(
+                $"{field.Name}: items have fields that the schema lacks, and it is unclear which edited item they "
+                + "belong to. Change one field of an item at a time, and add, remove or move items in another edit");
+        }
+
         foreach (var (at, item) in after.Index())
         {
-            if (inner is not null && stored.Count == before.Count && pairs[at] is { } was)
+            if (isMerged && pairs[at] is { } was)
             {
-                ProtobufEncoder.WriteBytes(bytes, field, Merge(inner, stored[was], before[was].Content, item.Content));
+                ProtobufEncoder.WriteBytes(bytes, field, Merge(inner!, stored[was], before[was].Content, item.Content));
             }
             else
             {
