@@ -63,7 +63,7 @@ internal sealed class BatchOrder(TimerWheel clock, Func<Rivals> rivals)
             {
                 batch.Refused.Remove(batch.Topic, batch.Index, batch.Header, batch.Number);
             }
-            else if (RefusedBatches.IsPassing(error))
+            else if (RefusedBatches.IsPassing(error) || RefusedBatches.IsTooLarge(error))
             {
                 batch.Refused.Add(batch.Topic, batch.Index, batch.Header, error, clock.ElapsedMs(), batch.Number);
             }
@@ -82,17 +82,24 @@ internal sealed class BatchOrder(TimerWheel clock, Func<Rivals> rivals)
         }
     }
 
-    /// <returns>Null if no batch of the producer was refused lately.</returns>
+    /// <returns>Null if no refusal of a batch of the producer has a bearing on this one.</returns>
     private ErrorCode? CheckBehindRefused(in SentBatch batch, Partition partition)
     {
         var (refused, number, topic, index, header) = batch;
-        var leavesGap = partition.LacksBatchBefore(header);
+        var isUnchecked = partition.Log.TakesAnySequence(header);
+        var mayLeaveGap = isUnchecked ? header.BaseSequence > 0 : partition.LacksBatchBefore(header);
         lock (refused.Lock)
         {
             refused.Name(partition.Replica.TopicId, topic, index, header);
-            return !refused.Has(topic, index, header, clock.ElapsedMs()) ? null
-                : leavesGap ? refused.RefuseBehind(topic, index, header, number)
-                : ErrorCode.None;
+            if (!refused.Has(topic, index, header, clock.ElapsedMs()))
+            {
+                return null;
+            }
+
+            // Producers expect OUT_OF_ORDER_SEQUENCE_NUMBER after a batch that was too large. Where the log would
+            // store this one instead, it gets an error that each producer retries, whether it splits or gives up.
+            var error = mayLeaveGap ? refused.RefuseBehind(topic, index, header, number) : ErrorCode.None;
+            return !RefusedBatches.IsTooLarge(error) ? error : isUnchecked ? ErrorCode.NotEnoughReplicas : null;
         }
     }
 }

@@ -34,7 +34,11 @@ public sealed class RefusedBatches(LimitWarnings? warnings = null)
     /// <summary>Whether a producer sends a batch again as it is after an error.</summary>
     public static bool IsPassing(ErrorCode error) => error.IsRetriable() && error != ErrorCode.CorruptMessage;
 
-    /// <summary>Notes a batch that was refused for a passing reason.</summary>
+    /// <summary>Whether a producer may send a batch again in parts, which keep its sequence numbers.</summary>
+    public static bool IsTooLarge(ErrorCode error) =>
+        error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge;
+
+    /// <summary>Notes a batch that was refused for a passing reason, or as too large.</summary>
     public void Add(
         string topic, int partition, in RecordBatchHeader batch, ErrorCode error, long nowMs, long number = 0) =>
         Add(KeyOf(topic, partition, batch), new Refusal(batch.LastSequence, error, nowMs, number));

@@ -1,3 +1,5 @@
+using FastLog.Records;
+
 namespace FastLog.Storage;
 
 /// <content>Leader epochs: who may append, and which offsets each epoch wrote.</content>
@@ -16,6 +18,15 @@ public sealed partial class PartitionLog
     public int RestoredEpoch { get; set; }
 
     private long RestoredEndOffset => RestoredEpoch > 0 ? EndOffsetForEpoch(RestoredEpoch - 1).EndOffset : 0;
+
+    /// <inheritdoc cref="ProducerStateTable.TakesAnySequence"/>
+    public bool TakesAnySequence(in RecordBatchHeader header)
+    {
+        using (Set.InMemory())
+        {
+            return Producers.Table.TakesAnySequence(header, RestoredEndOffset);
+        }
+    }
 
     /// <summary>The leader epoch that an offset belongs to, -1 when not known.</summary>
     public int EpochOf(long offset) => Set.Epochs.EpochOf(offset);

@@ -102,6 +102,14 @@ public sealed partial class ProducerStateTable
             : producer.Epoch <= header.ProducerEpoch && header.BaseSequence > 0;
     }
 
+    /// <summary>Whether <see cref="Check"/> cannot see a gap before a batch, because its producer is unknown or has
+    /// not written since the topic was restored.</summary>
+    public bool TakesAnySequence(in RecordBatchHeader header, long restoredEndOffset) =>
+        !_producers.TryGetValue(header.ProducerId, out var producer)
+        || (producer.Epoch == header.ProducerEpoch
+            && producer.Batches.Count > 0
+            && producer.Batches.Newest.LastOffset < restoredEndOffset);
+
     /// <summary>Takes over a batch that is in the log now. Batches without a producer id change nothing.</summary>
     /// <param name="header">The batch as it lies in the log.</param>
     /// <param name="marker">What a control batch says; null when compaction emptied it.</param>

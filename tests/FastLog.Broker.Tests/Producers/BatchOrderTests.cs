@@ -181,6 +181,58 @@ public sealed class BatchOrderTests : IAsyncLifetime
         AssertStored(_second, 1);
     }
 
+    [Theory]
+    [InlineData(0, false, ErrorCode.NotEnoughReplicas)]
+    [InlineData(500, false, ErrorCode.NotEnoughReplicas)]
+    [InlineData(1, true, ErrorCode.OutOfOrderSequenceNumber)]
+    public void No_batch_overtakes_the_parts_of_one_that_was_too_large(int first, bool isKnown, ErrorCode behind)
+    {
+        _controller.Create("t", [1], ("max.message.bytes", "1000"));
+        AssertStored(_first, isKnown ? [0] : []);
+
+        // As Java's producer does, with a first part that has to be split again.
+        ErrorCode[] refused = [SendLarge(first, 3), Send(_first, first + 3), Send(_first, first + 4)];
+        ErrorCode[] again = [SendLarge(first, 2), SendLarge(first + 2, 1)];
+        var parts = Enumerable.Range(first, 3).Select(sequence => SendLarge(sequence, 1)).ToList();
+
+        Assert.Equal([ErrorCode.MessageTooLarge, behind, behind], refused);
+        Assert.Equal([ErrorCode.MessageTooLarge, behind], again);
+        Assert.Equal([ErrorCode.None, ErrorCode.None, ErrorCode.None], parts);
+        Assert.Equal(isKnown ? 4 : 3, _first.Produce("t", Batch(first + 3)));
+    }
+
+    [Theory]
+    [InlineData(1, 0)] // A new epoch, as librdkafka, Java and our client take.
+    [InlineData(0, 500)] // The same sequence for other records, as KafkaJS uses.
+    [InlineData(0, 502)] // The batch that was kept back, once more.
+    public void A_producer_that_gives_up_its_first_batch_as_too_large_goes_on(short epoch, int sequence)
+    {
+        _controller.Create("t", [1], ("max.message.bytes", "1000"));
+        Assert.Equal(ErrorCode.MessageTooLarge, SendLarge(500, 2));
+        Assert.Equal(ErrorCode.NotEnoughReplicas, Send(_first, 502));
+
+        Assert.Equal(0, _first.Produce("t", TestBatch.Idempotent(7, epoch, sequence, "next")));
+        Assert.Equal(1, _first.Produce("t", TestBatch.Idempotent(7, epoch, sequence + 1, "last")));
+    }
+
+    [Fact]
+    public void No_batch_overtakes_the_parts_in_a_restored_topic_which_takes_any_sequence()
+    {
+        _controller.Create("t", [1], ("max.message.bytes", "1000"));
+        AssertStored(_first, 0, 1, 2, 3);
+        _controller.Change("t", record => record.Leader = 1);
+        var partition = _brokers[0].Replicas.Find("t", 0)!;
+        partition.Replica.Log.RestoredEpoch = partition.Replica.Log.LatestEpoch;
+
+        Assert.Equal(ErrorCode.MessageTooLarge, SendLarge(100, 2));
+        Assert.Equal(ErrorCode.NotEnoughReplicas, Send(_first, 102));
+        Assert.Equal([ErrorCode.None, ErrorCode.None], new[] { SendLarge(100, 1), SendLarge(101, 1) });
+        Assert.Equal(6, _first.Produce("t", Batch(102)));
+    }
+
+    private ErrorCode SendLarge(int sequence, int count) => _first.TryProduce(
+        "t", TestBatch.Idempotent(7, 0, sequence, [.. Enumerable.Repeat(new string('x', 600), count)])).ErrorCode;
+
     private static byte[] Batch(int sequence) => TestBatch.Idempotent(7, 0, sequence, $"{sequence}");
 
     private static ErrorCode Send(TestClient client, int sequence) => client.TryProduce("t", Batch(sequence)).ErrorCode;
