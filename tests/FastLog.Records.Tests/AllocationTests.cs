@@ -2,6 +2,11 @@ using System.Buffers;
 
 namespace FastLog.Records.Tests;
 
+/// <summary>No other test runs beside these. Idle zstd decoders and pooled arrays belong to the process, and a test of
+/// corrupt frames disposes of each decoder that it takes, so that the measured thread would have to make new ones.
+/// </summary>
+[CollectionDefinition(nameof(AllocationTests), DisableParallelization = true)]
+[Collection(nameof(AllocationTests))]
 public class AllocationTests
 {
     private static (byte[] Batch, RecordBatchHeader Header) Batch(CompressionType codec)

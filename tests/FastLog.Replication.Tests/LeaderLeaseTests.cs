@@ -27,14 +27,16 @@ public sealed class LeaderLeaseTests
         int[] followers = [2, 3];
         Write(nowMs: 0);
         Fetch(_end, nowMs: 0, followers);
-        var (allocatedBefore, heldCount) = (GC.GetAllocatedBytesForCurrentThread(), 0);
-        for (var nowMs = 500; nowMs < 60_000; nowMs += 500)
+        var (nowMs, heldCount) = (0, 0);
+
+        var allocated = Allocations.OfSteadyState(() =>
         {
+            nowMs += 500;
             heldCount += Write(nowMs) ? 0 : 1;
             Fetch(_end - 1, nowMs, followers);
-        }
+        });
 
-        Assert.Equal((allocatedBefore, 0), (GC.GetAllocatedBytesForCurrentThread(), heldCount));
+        Assert.Equal((0, 0), (allocated, heldCount));
     }
 
     [Fact]

@@ -180,12 +180,8 @@ public sealed class ProducerAgeTests
         var (leader, copy) = (new LogStand(), new LogStand());
         Write(leader, firstId: 0, 1, LongAgoMs);
         Write(copy, firstId: 0, 1, LongAgoMs);
-        copy.Log.AgeCopies(leader.Log.TellAppendTimes(0, 1), 1);
 
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        copy.Log.AgeCopies(leader.Log.TellAppendTimes(0, 1), 1);
-
-        Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
+        Assert.Equal(0, Allocations.OfSteadyState(() => copy.Log.AgeCopies(leader.Log.TellAppendTimes(0, 1), 1)));
     }
 
     [Fact]
