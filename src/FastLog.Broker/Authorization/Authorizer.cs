@@ -64,6 +64,19 @@ public sealed class Authorizer
         return has;
     }
 
+    /// <summary>Whether somebody could read a topic when it was deleted; false if its ACLs are not known.</summary>
+    public bool CouldRead(in Requester who, Deletion deletion)
+    {
+        if (deletion.Acls?.Over(deletion.Name) is not { } acls)
+        {
+            return false;
+        }
+
+        var rules = new StandardAuthorizer(new(acls.Select(entry => entry.Acl)), _superUsers, _isFreeWithoutAcl);
+        return AclOperations.Has(
+            rules.OperationsOf(who.Principal, who.Host, AclResourceType.Topic, deletion.Name), AclOperation.Read);
+    }
+
     /// <summary>Whether there is any topic that somebody may write to.</summary>
     public bool MayWriteSomewhere(in Requester who) =>
         _rules.AllowsSomewhere(who.Principal, who.Host, AclOperation.Write, AclResourceType.Topic);

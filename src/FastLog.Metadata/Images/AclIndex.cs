@@ -40,6 +40,15 @@ public sealed class AclIndex
         return candidates.Where(entry => filter.Matches(entry.Acl));
     }
 
+    /// <summary>Those that cover a topic by its name, a prefix or the wildcard. It reads no others.</summary>
+    public IEnumerable<Entry> Over(string topic)
+    {
+        var covering = new AclFilter { ResourceName = topic, PatternType = AclPatternType.Match };
+        return Enumerable.Range(0, topic.Length + 1).Select(length => topic[..length]).Append(AclBinding.Wildcard)
+            .SelectMany(name => Find(new() { ResourceType = AclResourceType.Topic, ResourceName = name }))
+            .Where(entry => covering.Matches(entry.Acl));
+    }
+
     public AclIndex With(IEnumerable<AccessControlEntryRecord> removed, IEnumerable<AccessControlEntryRecord> added)
     {
         var entries = _entries.Except(removed.Select(EntryOf)).Union(added.Select(EntryOf));

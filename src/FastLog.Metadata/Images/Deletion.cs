@@ -12,6 +12,10 @@ public sealed record Deletion(Guid Id, string Name, long DeletedMs, long Expires
     /// <summary>The topic as it was at the deletion; null once it is restored.</summary>
     public TopicImage? Topic { get; init; }
 
+    /// <summary>The ACLs at the deletion, of which only those of its name count. Null once it is restored, and after a
+    /// snapshot of 0.9.0, which does not have them.</summary>
+    public AclIndex? Acls { get; init; }
+
     /// <summary>The id under which it was restored; zero before.</summary>
     public Guid HeirId { get; init; }
 

@@ -1,5 +1,6 @@
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Security.Authorization;
 
 namespace FastLog.Metadata.Images;
 
@@ -33,10 +34,31 @@ internal static class DeletionRecords
         }),
     ];
 
+    /// <summary>What a snapshot says of the ACLs at the deletions: how they differ from its own. So a wildcard that
+    /// covers many deleted topics is not written for each of them.</summary>
+    public static IEnumerable<NoOpRecord> OfAcls(MetadataImage image)
+    {
+        var now = image.Kept.Acls;
+        foreach (var deletion in image.Deletions.Restorable.Where(one => one.Acls is not null))
+        {
+            var data = new NoOpRecord.DeletionData { TopicId = deletion.Id, KnowsAcls = true };
+            if (deletion.Acls != now)
+            {
+                var (before, after) = (deletion.Acls!.Over(deletion.Name), now.Over(deletion.Name));
+                data.AclsSince.AddRange(after.Except(before).Select(one => ToData(one.Id, one.Acl, isAdded: true)));
+                data.AclsSince.AddRange(before.Except(after).Select(one => ToData(one.Id, one.Acl, isAdded: false)));
+            }
+
+            yield return Of(data);
+        }
+    }
+
     /// <param name="deletions">Those before the record.</param>
     /// <param name="data">What the record says.</param>
     /// <param name="unwrapped">In a snapshot: the topic that the records before this one have made.</param>
-    public static Deletions Apply(Deletions deletions, NoOpRecord.DeletionData data, TopicImage? unwrapped)
+    /// <param name="acls">The ACLs before the record.</param>
+    public static Deletions Apply(
+        Deletions deletions, NoOpRecord.DeletionData data, TopicImage? unwrapped, AclIndex acls)
     {
         var deletion = data.Name is { } name
             ? new Deletion(data.TopicId, name, data.DeletedMs, data.ExpiresMs) { Topic = unwrapped }
@@ -50,7 +72,20 @@ internal static class DeletionRecords
 
         if (data.HeirId != Guid.Empty)
         {
-            deletion = deletion with { Topic = null, HeirId = data.HeirId, FirstEpochs = [.. data.FirstEpochs] };
+            deletion = deletion with
+            {
+                Topic = null,
+                Acls = null,
+                HeirId = data.HeirId,
+                FirstEpochs = [.. data.FirstEpochs],
+            };
+        }
+
+        if (data.KnowsAcls)
+        {
+            var byIsAdded = data.AclsSince.ToLookup(
+                one => one.IsAdded, one => (AccessControlEntryRecord)MetadataCodec.Decode(one.Record));
+            deletion = deletion with { Acls = acls.With(removed: byIsAdded[true], added: byIsAdded[false]) };
         }
 
         var ends = data.Ends.Select(end => KeyValuePair.Create(
@@ -59,6 +94,12 @@ internal static class DeletionRecords
     }
 
     private static NoOpRecord Of(NoOpRecord.DeletionData data) => new() { Deletions = { data } };
+
+    private static NoOpRecord.AclData ToData(Guid id, AclBinding acl, bool isAdded) => new()
+    {
+        Record = MetadataCodec.Encode([RecordVersions.Versioned(AclImage.ToRecord(id, acl))])[0],
+        IsAdded = isAdded,
+    };
 
     private static NoOpRecord.EndData ToData(long producerId, TransactionEnd end) => new()
     {

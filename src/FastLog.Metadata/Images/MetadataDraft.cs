@@ -16,7 +16,9 @@ public sealed class MetadataDraft
     private readonly Dictionary<string, TopicDraft> _topicsByName = new(StringComparer.Ordinal);
     private readonly HashSet<ConfigResource> _changedConfigs = [];
     private readonly List<RemovedReplica> _removedReplicas = [];
-    private readonly Dictionary<string, IMetadataRecord> _kept = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, IMetadataRecord> _keptChanges = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _keptKeys = new(StringComparer.Ordinal);
+    private KeptRecords _kept;
     private SortedDictionary<int, BrokerImage>? _brokers;
     private Dictionary<string, short>? _features;
     private Dictionary<ConfigResource, IReadOnlyDictionary<string, string>>? _configs;
@@ -39,6 +41,7 @@ public sealed class MetadataDraft
         ArgumentNullException.ThrowIfNull(before);
         _before = before;
         (_clusterFolder, _retiredFolders) = (before.ClusterFolder, before.RetiredFolders);
+        _kept = before.Kept;
         _mirrors = before.Mirrors;
         _deletions = before.Deletions;
         _chosenMinimums = before.ChosenMinimums;
@@ -143,7 +146,8 @@ public sealed class MetadataDraft
                 FindTopic(part.TopicId).Mirror = MirrorRecords.Apply(FindTopic(part.TopicId).Mirror, part);
                 break;
             case var kept when KeptRecords.KeyOf(kept) is { } key:
-                _kept[key] = kept;
+                _keptChanges[key] = kept;
+                _keptKeys.Add(key);
                 break;
             default:
                 BrokerRecords.Apply(record, this);
@@ -165,7 +169,7 @@ public sealed class MetadataDraft
             _nextProducerId)
         {
             Controllers = _controllers is null ? _before.Controllers : [.. _controllers.Values],
-            Kept = _before.Kept.With(_kept),
+            Kept = KeptSoFar(),
             ClusterFolder = _clusterFolder,
             RetiredFolders = _retiredFolders,
             Mirrors = _mirrors,
@@ -180,7 +184,7 @@ public sealed class MetadataDraft
             _changedConfigs)
         {
             RemovedReplicas = _removedReplicas,
-            TouchedKeptKeys = [.. _kept.Keys],
+            TouchedKeptKeys = [.. _keptKeys],
         };
     }
 
@@ -200,6 +204,13 @@ public sealed class MetadataDraft
 
     private SortedDictionary<int, ControllerImage> ChangeControllers() =>
         _controllers ??= new(_before.Controllers.ToDictionary(known => known.Id));
+
+    private KeptRecords KeptSoFar()
+    {
+        _kept = _kept.With(_keptChanges);
+        _keptChanges.Clear();
+        return _kept;
+    }
 
     private TopicDraft FindTopic(Guid id)
     {
@@ -243,8 +254,11 @@ public sealed class MetadataDraft
         _chosenMinimums = _chosenMinimums.Remove(new(ConfigResourceType.Topic, draft.Name));
         _deletions = record.ExpiresMs == 0
             ? _deletions.Without(draft.Id)
-            : _deletions.With(
-                new(draft.Id, draft.Name, record.DeletedMs, record.ExpiresMs) { Topic = draft.ToImage() });
+            : _deletions.With(new(draft.Id, draft.Name, record.DeletedMs, record.ExpiresMs)
+            {
+                Topic = draft.ToImage(),
+                Acls = KeptSoFar().Acls,
+            });
     }
 
     private void Apply(NoOpRecord record)
@@ -262,7 +276,8 @@ public sealed class MetadataDraft
 
         foreach (var data in record.Deletions)
         {
-            _deletions = DeletionRecords.Apply(_deletions, data, _ofDeletedTopic?.FindTopic(data.TopicId).ToImage());
+            var unwrapped = _ofDeletedTopic?.FindTopic(data.TopicId).ToImage();
+            _deletions = DeletionRecords.Apply(_deletions, data, unwrapped, KeptSoFar().Acls);
             _ofDeletedTopic = null;
         }
     }

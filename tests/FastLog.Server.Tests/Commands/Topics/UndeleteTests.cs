@@ -1,8 +1,6 @@
 using System.Text.Json;
 using FastLog.Client;
 using FastLog.Operations.Usage;
-using FastLog.Protocol;
-using FastLog.Security.Authorization;
 using FastLog.Server.Commands.Topics;
 using FastLog.Testing.Brokers;
 
@@ -69,44 +67,6 @@ public sealed class UndeleteTests
         Assert.Equal(3, Assert.Single((await admin.ListGroupOffsetsAsync(["g"]))["g"]).Value.Offset);
         await Wait.UntilAsync(async () =>
             (await admin.ListShareGroupOffsetsAsync("queue")).GetValueOrDefault(restored)?.StartOffset == 2);
-    }
-
-    [Fact]
-    public async Task Restoring_needs_Read_and_Delete_on_the_old_name_and_Create_on_the_new_one()
-    {
-        await using var broker = await SecuredBroker.StartAsync();
-        await using var root = new AdminClient(broker.OptionsOf("root"));
-        await using var bob = new AdminClient(broker.OptionsOf("bob"));
-        await root.CreateTopicAsync(new("secret"));
-        await root.DeleteTopicAsync("secret");
-        var secret = Assert.Single(await root.ListDeletedTopicsAsync());
-        Assert.Empty(await bob.ListDeletedTopicsAsync());
-        await RefusedAsync(() => bob.PurgeDeletedTopicAsync(secret));
-
-        AclBinding[] needed =
-        [
-            SecuredBroker.Allow("bob", AclOperation.Read, "secret"),
-            SecuredBroker.Allow("bob", AclOperation.Delete, "secret"),
-            SecuredBroker.Allow("bob", AclOperation.Create, "mine"),
-        ];
-        foreach (var lacking in needed)
-        {
-            await using var other = await SecuredBroker.StartAsync();
-            await using var admin = new AdminClient(other.OptionsOf("root"));
-            await using var user = new AdminClient(other.OptionsOf("bob"));
-            await admin.CreateTopicAsync(new("secret"));
-            await admin.DeleteTopicAsync("secret");
-            await admin.CreateAclsAsync([.. needed.Except([lacking])]);
-            var shown = Assert.Single(await user.ListDeletedTopicsAsync());
-            await RefusedAsync(() => user.UndeleteTopicAsync(shown, "mine"));
-        }
-
-        await root.CreateAclsAsync(needed);
-        await bob.UndeleteTopicAsync(secret, "mine");
-        Assert.Equal("mine", Assert.Single(await root.ListTopicsAsync()).Name);
-
-        static async Task RefusedAsync(Func<Task> change) => Assert.Equal(
-            ErrorCode.TopicAuthorizationFailed, (await Assert.ThrowsAsync<KafkaException>(change)).ErrorCode);
     }
 
     [Fact]

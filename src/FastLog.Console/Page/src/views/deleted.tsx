@@ -45,6 +45,7 @@ function Choices({ name, id }: DeletedTopic) {
     <>
       <Action label="Restore" title={`Restore ${name}`} run={restore}>
         <p>It comes back with its records, its configuration and the positions of its groups.</p>
+        <p>Whoever may read the name that you choose can then read those records.</p>
         <Field label="Name" name="name" initial={name} required hint="Choose another one if this one is taken." />
       </Action>
       <Action label="Purge" title={`Purge ${name}`} confirm={name} run={purge}>
