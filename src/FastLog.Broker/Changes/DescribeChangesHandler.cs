@@ -2,6 +2,7 @@ using FastLog.Broker.Authorization;
 using FastLog.Broker.Requests;
 using FastLog.Metadata.Images;
 using FastLog.Platform;
+using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security.Authorization;
 using static FastLog.Metadata.Images.ChangeKinds;
@@ -52,10 +53,37 @@ internal sealed class DescribeChangesHandler(IBrokerView broker)
             : change;
     }
 
+    /// <summary>A gap has lost the names, so it answers every search that one of its entries could have matched.
+    /// </summary>
+    private static DescribeChangesResponse.Gap? ShownGap(
+        RequestContext context, DescribeChangesRequest wanted, Change gap)
+    {
+        var (kind, seesCluster) =
+            (gap.Resource, context.Allows(Describe, AclResourceType.Cluster, AclBinding.ClusterName));
+        var isShown = seesCluster
+            ? wanted.User.Length == 0 || gap.MayHideChangesBy(wanted.User)
+            : kind is not (AclCreated or AclDeleted) && gap.ResourceType is Change.TopicType or Change.GroupType;
+        var matches = gap.TimeMs >= wanted.SinceMs
+            && Is(wanted.Kind, kind)
+            && (Is(wanted.ResourceType, gap.ResourceType)
+                || (gap.Topic.Length > 0 && wanted.ResourceType == Change.TopicType));
+        return !isShown || !matches ? null : new()
+        {
+            Kind = kind,
+            ResourceType = gap.ResourceType,
+            Count = gap.Count,
+            FirstTimeMs = gap.FirstTimeMs,
+            LastTimeMs = gap.TimeMs,
+            Users = { gap.Details.Where(_ => seesCluster) },
+        };
+    }
+
     private DescribeChangesResponse Search(RequestContext context, DescribeChangesRequest request)
     {
+        var byIsGap = broker.Image.Changes.All.Reverse().ToLookup(change => change.Kind == Gap);
+
         // The text is looked for last, so that it cannot probe what is hidden.
-        var found = broker.Image.Changes.All.Reverse()
+        var found = byIsGap[false]
             .Where(change => Matches(request, change))
             .Select(change => Shown(context, change)).OfType<Change>()
             .Where(change => change.Texts.Any(text => text.Contains(request.Text, StringComparison.OrdinalIgnoreCase)));
@@ -65,6 +93,8 @@ internal sealed class DescribeChangesHandler(IBrokerView broker)
             response.Changes.Add(new() { Data = change.Encode() });
         }
 
+        response.Gaps.AddRange(
+            byIsGap[true].Select(gap => ShownGap(context, request, gap)).OfType<DescribeChangesResponse.Gap>());
         return response;
     }
 }

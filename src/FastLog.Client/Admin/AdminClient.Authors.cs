@@ -9,6 +9,12 @@ public sealed partial class AdminClient
     /// <summary>Who changed what, the newest first. A user sees the changes of what the user may describe.</summary>
     /// <exception cref="KafkaException">No broker answers, or the cluster keeps no history.</exception>
     public async Task<IReadOnlyList<RecordedChange>> ListChangesAsync(
+        ChangeFilter filter, CancellationToken cancellationToken = default) =>
+        (await DescribeHistoryAsync(filter, cancellationToken).ConfigureAwait(false)).Changes;
+
+    /// <summary>The entries of <see cref="ListChangesAsync"/>, and where some may be missing.</summary>
+    /// <exception cref="KafkaException">No broker answers, or the cluster keeps no history.</exception>
+    public async Task<RecordedHistory> DescribeHistoryAsync(
         ChangeFilter filter, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(filter);
@@ -34,7 +40,12 @@ public sealed partial class AdminClient
         }
 
         ThrowOnError(answer.ErrorCode, "history", null);
-        return [.. answer.Changes.Select(entry => ChangeIn(entry.Data))];
+        return new(
+            [.. answer.Changes.Select(entry => ChangeIn(entry.Data))],
+            [
+                .. answer.Gaps.Select(gap => new HistoryGap(
+                    gap.Kind, gap.ResourceType, gap.Count, gap.FirstTimeMs, gap.LastTimeMs, [.. gap.Users])),
+            ]);
     }
 
     private static RecordedChange ChangeIn(ReadOnlyMemory<byte> bytes)

@@ -1,4 +1,5 @@
 using FastLog.Client;
+using FastLog.Operations;
 using FastLog.WebConsole.Sessions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -14,7 +15,7 @@ internal static class ChangeApi
     public static void Map(IEndpointRouteBuilder api) => api.MapGet("/changes", ListAsync);
 
     /// <summary>Lists who changed what: the newest 1,000 entries that match. The search looks at all their texts.
-    /// </summary>
+    /// 'missing' says where there are gaps, and whether older entries match too.</summary>
     public static async Task<Paged<RecordedChange>> ListAsync(
         Session session, [AsParameters] PageQuery query, string? type, string? resource, string? user)
     {
@@ -24,9 +25,17 @@ internal static class ChangeApi
             Resource = resource,
             User = user,
             Text = query.Search,
-            Limit = ChangesMax,
+            Limit = ChangesMax + 1,
         };
-        var changes = await session.Admin.ListChangesAsync(filter, session.Ended);
-        return (query with { Search = "" }).Cut(changes, change => change.Resource);
+        var (changes, gaps) = await session.Admin.DescribeHistoryAsync(filter, session.Ended);
+        var missing = gaps.OrderByDescending(gap => gap.LastTimeMs).Select(gap => $"{HistoryGaps.Describe(gap)}.")
+            .ToList();
+        if (changes.Count > ChangesMax)
+        {
+            missing.Insert(0, $"Only the newest {ChangesMax} are listed. Search to find older ones.");
+        }
+
+        var page = (query with { Search = "" }).Cut(changes.Take(ChangesMax), change => change.Resource);
+        return page with { Missing = missing is [] ? null : missing };
     }
 }

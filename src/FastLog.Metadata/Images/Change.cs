@@ -94,6 +94,10 @@ public sealed record Change(string Kind, string ResourceType, string Resource, I
             ? name.StartsWith(Resource, StringComparison.Ordinal)
             : Resource == AclBinding.Wildcard);
 
+    /// <summary>Whether a gap may stand for changes by a user, who is named with or without <c>User:</c>.</summary>
+    public bool MayHideChangesBy(string user) =>
+        Details.Any(one => one == user || one == $"User:{user}" || one == More);
+
     /// <summary>The entry as a line of the node's log.</summary>
     public override string ToString() =>
         $"{Kind} {ResourceType} '{Resource}'{(Topic.Length > 0 ? $" on '{Topic}'" : "")} by {Author.User} from "
@@ -106,12 +110,23 @@ public sealed record Change(string Kind, string ResourceType, string Resource, I
     {
         Details = ChangeKinds.IsByPartition(Kind)
             ? Bounded(repeat.Details.Concat(Details)
-                .DistinctBy(one => Kind == ChangeKinds.OffsetsReset ? one : one.Split(':')[0])
+                .DistinctBy(one => Kind is ChangeKinds.OffsetsReset or ChangeKinds.Gap ? one : one.Split(':')[0])
                 .OrderBy(one => one == More))
             : Details,
         TimeMs = Math.Max(TimeMs, repeat.TimeMs),
         FirstTimeMs = Math.Min(FirstTimeMs, repeat.FirstTimeMs),
         Count = Count + repeat.Count,
+    };
+
+    /// <summary>What is left of this entry when it is pushed out: its kind as the resource, its user as a detail, its
+    /// times and its count. Nothing that clients choose tells gaps apart, so they merge into a few.</summary>
+    internal Change ToGap() => this with
+    {
+        Kind = ChangeKinds.Gap,
+        Resource = Kind,
+        Topic = Topic.Length > 0 ? AclBinding.Wildcard : "",
+        Details = [Author.User],
+        Author = Author.OfNode("history"),
     };
 
     /// <summary>Kafka and earlier releases pass over this record, and over the field that holds the entry.</summary>

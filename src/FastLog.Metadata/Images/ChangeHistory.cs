@@ -30,7 +30,7 @@ public sealed class ChangeHistory
     /// <summary>Whether it has no entries.</summary>
     public bool IsEmpty => _numbers.IsEmpty;
 
-    /// <summary>The entries in the order in which they were added or last repeated.</summary>
+    /// <summary>The entries, gaps too, in the order in which they were added or last repeated.</summary>
     public IEnumerable<Change> All =>
         _kinds.Values.SelectMany(kind => kind.Entries).OrderBy(entry => entry.Key).Select(entry => entry.Value);
 
@@ -43,7 +43,8 @@ public sealed class ChangeHistory
         changes.Aggregate(this, (history, change) => history.With(change));
 
     /// <summary>Adds a change. The oldest entries of its kind make room for it. A user who has half of the kind's room
-    /// gives up their own, so that nobody can erase the history of others with a flood of changes.</summary>
+    /// gives up their own, so that nobody can erase the history of others with a flood of changes. Each entry that goes
+    /// leaves a gap, so that nobody can erase their own unseen.</summary>
     public ChangeHistory With(Change change)
     {
         var numbers = _numbers;
@@ -58,13 +59,16 @@ public sealed class ChangeHistory
 
         (entries, numbers) = (entries.Add(_nextNumber, change), numbers.Add(change, _nextNumber));
         Count(user, SizeOf(change));
+        List<Change> dropped = [];
         while (bytes > KindBytesMax)
         {
             var hasHalf = ofUsers[user] > KindBytesMax / 2;
-            Remove(entries.Values.First(entry => !hasHalf || entry.Author.User == user));
+            dropped.Add(entries.Values.First(entry => !hasHalf || entry.Author.User == user));
+            Remove(dropped[^1]);
         }
 
-        return new(_kinds.SetItem(change.Kind, new(entries, bytes, ofUsers)), numbers, _nextNumber + 1);
+        return new ChangeHistory(_kinds.SetItem(change.Kind, new(entries, bytes, ofUsers)), numbers, _nextNumber + 1)
+            .With(dropped.Where(entry => entry.Kind != ChangeKinds.Gap).Select(entry => entry.ToGap()));
 
         void Remove(Change entry)
         {

@@ -36,6 +36,9 @@ public static class ChangeKinds
     /// <summary>A group's offsets were deleted.</summary>
     public const string OffsetsDeleted = "offsets-deleted";
 
+    /// <summary>No change, but what stands for the entries that newer ones have pushed out.</summary>
+    public const string Gap = "entries-dropped";
+
     internal const string TopicDeleted = "topic-deleted";
     internal const string TopicRestored = "topic-restored";
     internal const string TopicPurged = "topic-purged";
@@ -47,7 +50,7 @@ public static class ChangeKinds
     internal const string MirrorChanged = "mirror-changed";
     internal const string ClusterChanged = "cluster-changed";
 
-    /// <summary>All of them.</summary>
+    /// <summary>All kinds of changes.</summary>
     public static IReadOnlyList<string> All { get; } =
     [
         TopicCreated, TopicDeleted, TopicRestored, TopicPurged, PartitionsAdded, PartitionsReassigned, LeadersElected,
@@ -55,6 +58,8 @@ public static class ChangeKinds
         AclCreated, AclDeleted, UserChanged, TokenChanged, QuotaChanged, MirrorChanged, ClusterChanged,
     ];
 
-    /// <summary>Whether an author's next change of a resource is a repeat although its offsets differ.</summary>
-    internal static bool IsByPartition(string kind) => kind is RecordsDeleted or RepartitionTrimmed or OffsetsReset;
+    /// <summary>Whether an author's next entry of a resource is a repeat although its offsets differ, or a gap's users.
+    /// </summary>
+    internal static bool IsByPartition(string kind) =>
+        kind is RecordsDeleted or RepartitionTrimmed or OffsetsReset or Gap;
 }

@@ -57,8 +57,8 @@ internal static class HistoryCommand
                 Limit = count + 1,
             };
             await using var admin = ClientCommand.Connect(parsed);
-            var changes = await admin.ListChangesAsync(filter, cancellationToken).ConfigureAwait(false);
-            var document = new Document([.. changes.Take(count).Reverse()], changes.Count > count);
+            var (changes, gaps) = await admin.DescribeHistoryAsync(filter, cancellationToken).ConfigureAwait(false);
+            var document = new Document([.. changes.Take(count).Reverse()], changes.Count > count, gaps);
             CommandOutput.Write(document, parsed.GetValue(json), WriteForPeople);
         });
         return command;
@@ -90,6 +90,11 @@ internal static class HistoryCommand
         }
 
         table.WriteTo(writer);
+        foreach (var gap in document.Gaps)
+        {
+            writer.WriteLine(HistoryGaps.Describe(gap));
+        }
+
         if (document.HasOlder)
         {
             writer.WriteLine("there are older changes: raise --limit to see them");
@@ -99,5 +104,6 @@ internal static class HistoryCommand
     private static string Show(long timeMs) => DateTimeOffset.FromUnixTimeMilliseconds(timeMs)
         .ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
-    private sealed record Document(IReadOnlyList<RecordedChange> Changes, bool HasOlder);
+    private sealed record Document(
+        IReadOnlyList<RecordedChange> Changes, bool HasOlder, IReadOnlyList<HistoryGap> Gaps);
 }

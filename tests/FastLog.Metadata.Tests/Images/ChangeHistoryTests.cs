@@ -12,7 +12,7 @@ public sealed class ChangeHistoryTests
         var history = ChangeHistory.Empty.With(Of(ChangeKinds.TopicDeleted, "orders", 0))
             .With(Enumerable.Range(1, 5_000).Select(number => Of(ChangeKinds.RecordsDeleted, $"t{number}", number)));
 
-        var names = history.All.Select(change => change.Resource).ToList();
+        var names = history.All.Where(change => change.Kind != ChangeKinds.Gap).Select(one => one.Resource).ToList();
         Assert.InRange(names.Count, 2_000, 3_000);
         Assert.Equal(("orders", $"t{5_002 - names.Count}", "t5000"), (names[0], names[1], names[^1]));
     }
@@ -33,6 +33,22 @@ public sealed class ChangeHistoryTests
 
         static IEnumerable<Change> Deletions(int count, Author author) => Enumerable.Range(1, count)
             .Select(number => Of(ChangeKinds.TopicDeleted, $"t{number}", number).By(author, number));
+    }
+
+    [Fact]
+    public void What_is_pushed_out_leaves_one_gap_that_a_snapshot_keeps_however_many_users_flood()
+    {
+        var history = ChangeHistory.Empty.With(Enumerable.Range(1, 5_000).Select(number =>
+            Of(ChangeKinds.ConfigChanged, $"t{number}", number).By(Ann with { User = $"User:{number}" }, number)));
+
+        var again = ChangeHistory.Empty.With(history.All.Select(change => Change.Decode(change.Encode())!));
+
+        var gap = Assert.Single(again.All, change => change.Kind == ChangeKinds.Gap);
+        var dropped = 5_000L - again.All.Count(change => change.Kind == ChangeKinds.ConfigChanged);
+        Assert.Equal(history.All.Select(change => $"{change}"), again.All.Select(change => $"{change}"));
+        Assert.Equal(("config-changed", dropped, 1L, dropped), (gap.Resource, gap.Count, gap.FirstTimeMs, gap.TimeMs));
+        Assert.Equal((33, $"User:{dropped}"), (gap.Details.Count, gap.Details[0]));
+        Assert.True(gap.MayHideChangesBy("1"));
     }
 
     [Fact]

@@ -10,6 +10,9 @@ internal sealed class SecuredBroker(ScratchDirectory scratch, NodeHost node) : I
 {
     private const string Plain = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 
+    /// <summary>The listener without a login, where everybody is a super user.</summary>
+    public string OpenAddress => node.EndPoints[1].EndPoint.ToString();
+
     public static async Task<SecuredBroker> StartAsync()
     {
         var scratch = new ScratchDirectory(isInMemory: true);
