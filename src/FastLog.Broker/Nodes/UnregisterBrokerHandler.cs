@@ -12,8 +12,9 @@ internal sealed class UnregisterBrokerHandler(IBrokerView broker, Controller con
     internal override async ValueTask<UnregisterBrokerResponse> HandleAsync(
         RequestContext context, UnregisterBrokerRequest request)
     {
-        var error = await controller
-            .UnregisterBrokerAsync(request.BrokerId, broker.NodeId, CancellationToken.None)
+        var (error, message) = await controller
+            .UnregisterBrokerAsync(
+                request.BrokerId, broker.NodeId, request.IgnoresDeletedTopics, CancellationToken.None)
             .ConfigureAwait(false);
         return new UnregisterBrokerResponse
         {
@@ -23,7 +24,7 @@ internal sealed class UnregisterBrokerHandler(IBrokerView broker, Controller con
                 ErrorCode.None => "",
                 ErrorCode.InvalidRequest => $"Broker {request.BrokerId} is running.",
                 ErrorCode.BrokerIdNotRegistered => $"Broker {request.BrokerId} is not registered.",
-                _ => error.Message(),
+                _ => message ?? error.Message(),
             },
         };
     }

@@ -28,6 +28,7 @@ internal sealed class DescribeDeletedTopicsHandler(ClusterNode node, KeptCopies 
         var (image, response) = (node.Image, new DescribeDeletedTopicsResponse());
         var shown = image.Deletions.Restorable.Where(one => context.MaySee(AclResourceType.Topic, one.Name)).ToList();
         var found = shown.Count > 0 ? await copies.FindAsync(image, Guid.Empty).ConfigureAwait(false) : null;
+        var leaving = new LeavingBrokers(image, request.LeavingBrokers.ToHashSet());
         foreach (var deletion in shown)
         {
             var (topic, ofTopic) = (deletion.Topic!, found![deletion.Id]);
@@ -41,6 +42,7 @@ internal sealed class DescribeDeletedTopicsHandler(ClusterNode node, KeptCopies 
                 ReplicationFactor = (short)topic.Partitions[0].ReplicationFactor,
                 SizeInBytes = ofTopic.Sum(copy => copy.Log.SizeInBytes),
                 Problem = new CompleteCopies(image, topic, ofTopic).Problem,
+                NeedsLeaving = request.LeavingBrokers.Count > 0 && leaving.AreNeededBy(topic, ofTopic),
             });
         }
 

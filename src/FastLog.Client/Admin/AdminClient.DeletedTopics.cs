@@ -1,4 +1,5 @@
 using FastLog.Client.Errors;
+using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
 namespace FastLog.Client;
@@ -8,30 +9,27 @@ public sealed partial class AdminClient
 {
     /// <summary>The deleted topics that the user may describe, the oldest first; none on Kafka.</summary>
     public Task<IReadOnlyList<DeletedTopic>> ListDeletedTopicsAsync(CancellationToken cancellationToken = default) =>
-        RetryAsync<IReadOnlyList<DeletedTopic>>(
-            AdminErrors.Read,
-            async () =>
-            {
-                var connection = await _cluster.ControllerAsync(cancellationToken).ConfigureAwait(false);
-                var request = new DescribeDeletedTopicsRequest();
-                var response = connection.Supports(request.ApiKey, 0)
-                    ? await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false)
-                    : new();
-                ThrowOnError(response.ErrorCode, "deleted topics", null);
-                return
-                [
-                    .. response.Topics.Select(topic => new DeletedTopic(
-                        topic.Name,
-                        topic.TopicId,
-                        topic.PartitionsCount,
-                        topic.ReplicationFactor,
-                        topic.SizeInBytes,
-                        topic.DeletedMs,
-                        topic.ExpiresMs,
-                        topic.Problem)),
-                ];
-            },
-            cancellationToken);
+        ListDeletedAsync([], _ => true, cancellationToken);
+
+    /// <summary>Those of <see cref="ListDeletedTopicsAsync"/> that could not be restored if some brokers were removed.
+    /// Replicas on brokers that are down or cordoned do not count.</summary>
+    /// <param name="brokerIds">The brokers that are to be removed.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    public Task<IReadOnlyList<DeletedTopic>> ListDeletedTopicsNeedingAsync(
+        IReadOnlyList<int> brokerIds, CancellationToken cancellationToken = default) =>
+        ListDeletedAsync(brokerIds, topic => topic.NeedsLeaving, cancellationToken);
+
+    /// <summary>Like <see cref="UnregisterBrokerAsync"/>, which is refused while a deleted topic needs the broker. This
+    /// one accepts that such a topic can no longer be restored.</summary>
+    /// <param name="brokerId">Its node id.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    /// <exception cref="KafkaException">BrokerIdNotRegistered, ...</exception>
+    public Task UnregisterBrokerIgnoringDeletedTopicsAsync(
+        int brokerId, CancellationToken cancellationToken = default) => ChangeAsync(
+        new UnregisterBrokerRequest { BrokerId = brokerId, IgnoresDeletedTopics = true },
+        static answer => (answer.ErrorCode, answer.ErrorMessage),
+        $"broker {brokerId}",
+        cancellationToken);
 
     /// <summary>Restores a deleted topic with its records, its configs and the positions of its groups.</summary>
     /// <param name="topic">The topic, from <see cref="ListDeletedTopicsAsync"/>.</param>
@@ -49,6 +47,35 @@ public sealed partial class AdminClient
     /// <exception cref="KafkaException">UnknownTopicId, TopicAuthorizationFailed, ...</exception>
     public Task PurgeDeletedTopicAsync(DeletedTopic topic, CancellationToken cancellationToken = default) =>
         AlterDeletedAsync(topic, new() { Purges = true }, cancellationToken);
+
+    private Task<IReadOnlyList<DeletedTopic>> ListDeletedAsync(
+        IEnumerable<int> leavingIds,
+        Func<DescribeDeletedTopicsResponse.TopicData, bool> isWanted,
+        CancellationToken cancellationToken) =>
+        RetryAsync<IReadOnlyList<DeletedTopic>>(
+            AdminErrors.Read,
+            async () =>
+            {
+                var connection = await _cluster.ControllerAsync(cancellationToken).ConfigureAwait(false);
+                var request = new DescribeDeletedTopicsRequest { LeavingBrokers = { leavingIds } };
+                var response = connection.Supports(request.ApiKey, 0)
+                    ? await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false)
+                    : new();
+                ThrowOnError(response.ErrorCode, "deleted topics", null);
+                return
+                [
+                    .. response.Topics.Where(isWanted).Select(topic => new DeletedTopic(
+                        topic.Name,
+                        topic.TopicId,
+                        topic.PartitionsCount,
+                        topic.ReplicationFactor,
+                        topic.SizeInBytes,
+                        topic.DeletedMs,
+                        topic.ExpiresMs,
+                        topic.Problem)),
+                ];
+            },
+            cancellationToken);
 
     private Task<AlterDeletedTopicResponse> AlterDeletedAsync(
         DeletedTopic topic, AlterDeletedTopicRequest request, CancellationToken cancellationToken)

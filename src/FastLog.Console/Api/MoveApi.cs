@@ -26,7 +26,11 @@ internal sealed record PlanQuery(
     int? Factor = null);
 
 /// <summary>What would move, and what each broker would hold afterwards.</summary>
-internal sealed record MovePlan(IReadOnlyList<PartitionMove> Partitions, IReadOnlyList<BrokerShare> Brokers);
+internal sealed record MovePlan(
+    IReadOnlyList<PartitionMove> Partitions,
+    IReadOnlyList<BrokerShare> Brokers,
+    [property: Description("The deleted topics that cannot be restored without the drained broker.")]
+    IReadOnlyList<string> DeletedTopics);
 
 /// <summary>The partitions of a plan, and how many bytes a second each broker may copy for them.</summary>
 internal sealed record MoveRequest(
@@ -35,7 +39,9 @@ internal sealed record MoveRequest(
     [property: Description("The broker that the plan drains. It is cordoned first.")]
     int? Drains = null,
     [property: Description("Whether the plan undoes the last one. A broker that it drained is uncordoned first.")]
-    bool Undoes = false);
+    bool Undoes = false,
+    [property: Description("Drain the broker although deleted topics cannot be restored without it.")]
+    bool IgnoresDeletedTopics = false);
 
 /// <summary>The reassignment that this user began last, with the first reason why a part of it failed, and the broker
 /// that it cordoned. If it was 'interrupted', any of its partitions may or may not have moved.</summary>
@@ -105,7 +111,8 @@ internal static class MoveApi
                 "'plan' must be balance, leaders, undo, drain with a broker, topic with a topic, or partition with "
                 + "topic and partition."),
         };
-        return new(plan.Partitions, layout.SharesAfter(plan.Partitions));
+        var needing = await FindNeedingAsync(session, query.Plan == "drain" ? query.Broker : null, cancellationToken);
+        return new(plan.Partitions, layout.SharesAfter(plan.Partitions), needing);
 
         static ApiException NoLastMove() => new(
             StatusCodes.Status409Conflict,
@@ -137,6 +144,15 @@ internal static class MoveApi
             }
         }
 
+        if (moves is { IgnoresDeletedTopics: false, Undoes: false }
+            && await FindNeedingAsync(session, moves.Drains, session.Ended) is [var first, ..])
+        {
+            throw new ApiException(
+                StatusCodes.Status409Conflict,
+                $"The deleted topic {first} cannot be restored without broker {moves.Drains}. Plan again to see all "
+                + "such topics. To accept that, a program sets 'ignoresDeletedTopics'.");
+        }
+
         await session.Move.BeginAsync(moves, lifetime.ApplicationStopping);
         return TypedResults.Accepted("reassignments");
     }
@@ -149,6 +165,11 @@ internal static class MoveApi
         session.Move.NoteCancelled(plan);
         return await new MoveRun(admin, null).CancelAsync(plan, session.Ended);
     }
+
+    private static async Task<List<string>> FindNeedingAsync(
+        Session session, int? drained, CancellationToken cancellationToken) => drained is { } id
+        ? [.. (await session.Admin.ListDeletedTopicsNeedingAsync([id], cancellationToken)).Select(topic => topic.Name)]
+        : [];
 
     private static async Task<ClusterLayout> ReadLayoutAsync(Session session, CancellationToken cancellationToken)
     {

@@ -1,3 +1,4 @@
+using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
@@ -69,18 +70,28 @@ public sealed partial class Controller
     /// NOT_CONTROLLER when the node stops.</summary>
     /// <param name="brokerId">The broker.</param>
     /// <param name="runningId">This broker, which cannot be forgotten.</param>
+    /// <param name="ignoresDeletedTopics">Whether deleted topics may lose their last complete replicas.</param>
     /// <param name="cancellation">Gives up waiting for the turn; what has begun is completed.</param>
-    /// <returns>BROKER_ID_NOT_REGISTERED, or INVALID_REQUEST for this broker itself.</returns>
-    public async ValueTask<ErrorCode> UnregisterBrokerAsync(
-        int brokerId, int runningId, CancellationToken cancellation = default)
+    /// <returns>BROKER_ID_NOT_REGISTERED; INVALID_REQUEST for this broker itself; POLICY_VIOLATION, with the names of
+    /// the deleted topics that need it.</returns>
+    public async ValueTask<(ErrorCode Error, string? Message)> UnregisterBrokerAsync(
+        int brokerId, int runningId, bool ignoresDeletedTopics, CancellationToken cancellation = default)
     {
-        var outcome = await RunAsync(
-            image => _state.UnregisterBroker(image, brokerId, runningId), cancellation, isAtomic: false)
-            .ConfigureAwait(false);
+        string? need = null;
+        var outcome = await RunAsync(Decide, cancellation, isAtomic: false).ConfigureAwait(false);
         if (outcome is { Error: ErrorCode.None, Result: ErrorCode.None })
         {
             _logger.LogInformation(ClusterEvents.Of("broker-unregistered"), "Broker {BrokerId} unregistered", brokerId);
         }
-        return outcome.Error == ErrorCode.None ? outcome.Result : outcome.Error;
+        return outcome.Error == ErrorCode.None ? (outcome.Result, need) : (outcome.Error, null);
+
+        Decision<ErrorCode> Decide(MetadataImage image)
+        {
+            var decision = _state.UnregisterBroker(image, brokerId, runningId);
+            need = decision.Result != ErrorCode.None || ignoresDeletedTopics
+                ? null
+                : ControllerState.WhyStillNeeded(image, brokerId);
+            return need is null ? decision : new([], ErrorCode.PolicyViolation);
+        }
     }
 }

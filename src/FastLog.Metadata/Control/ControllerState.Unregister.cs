@@ -40,6 +40,21 @@ public sealed partial class ControllerState
         return new(records, ErrorCode.None);
     }
 
+    /// <summary>Names the deleted topics that could not be restored without a broker; null if there are none.</summary>
+    internal static string? WhyStillNeeded(MetadataImage image, int brokerId)
+    {
+        const int NamedMax = 20;
+        var leaving = new LeavingBrokers(image, new HashSet<int> { brokerId });
+        var names = image.Deletions.Restorable.Where(one => leaving.AreNeededBy(one.Topic!))
+            .Select(one => one.Name).ToList();
+        return names is [] ? null
+            : $"These deleted topics cannot be restored without broker {brokerId}: "
+            + string.Join(", ", names.Take(NamedMax))
+            + (names.Count > NamedMax ? $" and {names.Count - NamedMax} more" : "")
+            + ". Restore or purge them, wait until they expire, or run "
+            + $"'fastlog cluster unregister {brokerId} --ignore-deleted-topics'.";
+    }
+
     /// <summary>Forgets a controller. A voter is refused, because its registration tells which feature levels the
     /// cluster can have.</summary>
     internal static Decision<UnregisterControllerResponse> UnregisterController(

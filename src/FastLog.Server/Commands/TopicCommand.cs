@@ -67,20 +67,27 @@ internal static class TopicCommand
         {
             Description = "List the deleted topics instead, and until when they can be restored.",
         };
-        var command = new Command("list", "List the topics.") { withInternal, deleted, server, json };
+        var needing = new Option<int[]>("--needing-broker")
+        {
+            Description = "List only the deleted topics that cannot be restored without this broker. Repeat it for "
+                + "brokers that are removed together.",
+            HelpName = "ID",
+        };
+        var command = new Command("list", "List the topics.") { withInternal, deleted, needing, server, json };
         var troubles = new TroubleOptions();
         troubles.AddTo(command, "List only topics, including internal ones, with partitions that");
         command.SetRun(async (parsed, cancellationToken) =>
         {
             await using var admin = ClientCommand.Connect(parsed);
             var asked = troubles.In(parsed);
-            if (parsed.GetValue(deleted))
+            var leaving = parsed.GetValue(needing) ?? [];
+            if (parsed.GetValue(deleted) || leaving.Length > 0)
             {
-                DeletedTopicCommands.List(
-                    asked.Count == 0
-                        ? await admin.ListDeletedTopicsAsync(cancellationToken).ConfigureAwait(false)
-                        : throw new FormatException("--deleted cannot be combined with a filter for partitions"),
-                    parsed.GetValue(json));
+                var listing = asked.Count > 0
+                    ? throw new FormatException("--deleted cannot be combined with a filter for partitions")
+                    : leaving.Length > 0 ? admin.ListDeletedTopicsNeedingAsync(leaving, cancellationToken)
+                    : admin.ListDeletedTopicsAsync(cancellationToken);
+                DeletedTopicCommands.List(await listing.ConfigureAwait(false), parsed.GetValue(json));
                 return;
             }
 

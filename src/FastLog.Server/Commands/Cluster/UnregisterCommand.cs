@@ -1,4 +1,5 @@
 using System.CommandLine;
+using FastLog.Server.Commands.Topics;
 
 namespace FastLog.Server.Commands;
 
@@ -10,13 +11,25 @@ internal static class UnregisterCommand
     {
         var broker = new Argument<int>("broker") { Description = "The broker's node.id.", HelpName = "BROKER" };
         var address = new ClusterAddress();
-        var command = new Command("unregister", "Unregister a broker that has stopped permanently.") { broker };
+        var ignore = DeletedTopicGuard.Ignore();
+        var command = new Command("unregister", "Unregister a broker that has stopped permanently.") { broker, ignore };
         address.AddTo(command);
         command.SetRun(async (parsed, cancellationToken) =>
         {
             await using var admin = address.Connect(parsed);
-            await admin.UnregisterBrokerAsync(parsed.GetValue(broker), cancellationToken).ConfigureAwait(false);
-            Console.WriteLine($"broker {parsed.GetValue(broker)} is no longer registered");
+            var id = parsed.GetValue(broker);
+            if (parsed.GetValue(ignore))
+            {
+                await admin.UnregisterBrokerIgnoringDeletedTopicsAsync(id, cancellationToken).ConfigureAwait(false);
+            }
+            else
+            {
+                // The controller checks too, but does not know what is left on the disks.
+                await DeletedTopicGuard.CheckAsync(admin, id, cancellationToken).ConfigureAwait(false);
+                await admin.UnregisterBrokerAsync(id, cancellationToken).ConfigureAwait(false);
+            }
+
+            Console.WriteLine($"broker {id} is no longer registered");
         });
         return command;
     }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using FastLog.Operations.Moves;
+using FastLog.Server.Commands.Topics;
 
 namespace FastLog.Server.Commands.Moves;
 
@@ -10,23 +11,33 @@ internal static class DrainCommand
     public static Command Create()
     {
         var broker = new Argument<int>("broker") { Description = "The broker's id.", HelpName = "BROKER" };
+        var ignore = DeletedTopicGuard.Ignore();
         var command = new Command(
             "drain",
             "Cordon a broker and move all partitions off it. Each partition keeps its replication factor.")
         {
-            broker,
+            broker, ignore,
         };
         var moves = new MoveOptions();
         moves.AddTo(command);
-        command.SetRun((parsed, cancellationToken) =>
+        command.SetRun(async (parsed, cancellationToken) =>
         {
             var id = parsed.GetValue(broker);
-            return moves.RunAsync(
+            var exitCode = await moves.RunAsync(
                 parsed,
                 layout => MovePlans.Drain(layout, id),
                 move => move.RemovingReplicas.Contains(id),
                 drained: id,
-                cancellationToken);
+                cancellationToken).ConfigureAwait(false);
+
+            // After the moves, which end no deleted topic, and during which more topics may have been deleted.
+            if (!moves.Cancels(parsed) && !parsed.GetValue(ignore))
+            {
+                await using var admin = ClientCommand.Connect(parsed);
+                await DeletedTopicGuard.CheckAsync(admin, id, cancellationToken).ConfigureAwait(false);
+            }
+
+            return exitCode;
         });
         return command;
     }

@@ -56,6 +56,9 @@ internal sealed class MoveOptions
         },
     };
 
+    /// <summary>Whether the command line has <c>--cancel</c>.</summary>
+    public bool Cancels(ParseResult parsed) => parsed.GetValue(_cancel);
+
     /// <summary>Shows a plan, and carries it out when that is asked for.</summary>
     /// <param name="parsed">The command line.</param>
     /// <param name="plan">Makes the plan.</param>

@@ -1,5 +1,6 @@
 #!/bin/bash
-# Runs in a pod of its own before an upgrade that removes brokers, and fails if one of them holds a replica.
+# Runs in a pod of its own before an upgrade that removes brokers, and fails if one of them holds a replica, or if
+# a deleted topic cannot be restored without them.
 #   drained.sh BROKER...
 set -euo pipefail
 
@@ -15,3 +16,12 @@ for id; do
     exit 1
   fi
 done
+
+# One question for all, because they may have a deleted topic's replicas between them.
+needing=(topic list --deleted "${@/#/--needing-broker=}")
+topics=$(fastlog "${needing[@]}" --json)
+if [[ $topics == *'"topicId"'* ]]; then
+  fastlog "${needing[@]}"
+  echo "these deleted topics need the brokers that would go: restore or purge them, or wait until they expire"
+  exit 1
+fi

@@ -1,7 +1,7 @@
 import { type Paged, refresh, send, useApi } from "../api";
 import { bytes, count, duration, plural, sum } from "../format";
 import { Action, Field, type Values } from "../parts/forms";
-import { Badge, Card, Heading, Loaded, Replicas } from "../parts/layout";
+import { Badge, Card, Heading, Loaded, Missing, Replicas } from "../parts/layout";
 import { type Column, LongTable, PagedTable } from "../parts/tables";
 import { go, link, route } from "../route";
 import { Balancing, Cordon } from "./balancing";
@@ -20,6 +20,7 @@ type Share = Record<
   "broker" | "replicas" | "newReplicas" | "leaders" | "newLeaders" | "sizeBytes" | "newSizeBytes",
   number
 >;
+type Plan = { partitions: Move[]; brokers: Share[]; deletedTopics: string[] };
 type LastMove = {
   running: boolean;
   partitions: number;
@@ -76,14 +77,15 @@ export const Reassignments = () => (
 );
 
 function Preview() {
-  const answer = useApi<{ partitions: Move[]; brokers: Share[] }>("reassignments/plan", route().query, 0);
+  const answer = useApi<Plan>("reassignments/plan", route().query, 0);
   return (
     <Loaded answer={answer}>
-      {({ partitions, brokers }) => (
+      {({ partitions, brokers, deletedTopics }) => (
         <>
           <Blocked partitions={partitions} />
+          <NeededBy topics={deletedTopics} />
           <LeftCordoned />
-          <Card title="Preview" tools={<Start planned={partitions} />}>
+          <Card title="Preview" tools={<Start planned={partitions} deletedTopics={deletedTopics} />}>
             <LongTable
               label="Planned moves"
               rows={partitions.toSorted((a, b) => +!a.error - +!b.error)}
@@ -121,6 +123,11 @@ function Blocked({ partitions }: { partitions: Move[] }) {
   );
 }
 
+function NeededBy({ topics }: { topics: string[] }) {
+  const title = `These deleted topics do not move, and cannot be restored without broker ${route().query.broker}:`;
+  return <Missing title={title} reasons={topics} />;
+}
+
 function StillCordoned({ id }: { id: number }) {
   const { data } = useApi<{ broker: { cordoned: boolean } }>(`brokers/${id}`);
   if (!data?.broker.cordoned) return null;
@@ -138,7 +145,7 @@ function LeftCordoned() {
   return last && !last.running && last.cordoned !== null ? <StillCordoned id={last.cordoned} /> : null;
 }
 
-function Start({ planned }: { planned: Move[] }) {
+function Start({ planned, deletedTopics }: { planned: Move[]; deletedTopics: string[] }) {
   const partitions = planned.filter((move) => !move.error);
   if (!partitions.length) return null;
   const copyBytes = partitions.some((move) => move.copyBytes < 0) ? -1 : sum(partitions, (move) => move.copyBytes);
@@ -152,6 +159,7 @@ function Start({ planned }: { planned: Move[] }) {
       throttleBytesPerSecond: throttle ? Math.ceil(+throttle * 2 ** 20) : null,
       drains: plan === "drain" ? Number(broker) : null,
       undoes: plan === "undo",
+      ignoresDeletedTopics: deletedTopics.length > 0,
     });
     go("reassignments");
   }
@@ -161,6 +169,7 @@ function Start({ planned }: { planned: Move[] }) {
       <Action primary needs="alter" label="Start" title="Start the reassignment" confirm={shrinking?.topic} run={run}>
         <p>{summary}. The moves go on when you close this page.</p>
         <Blocked partitions={planned} />
+        <NeededBy topics={deletedTopics} />
         {plan === "drain" && !planned.some((move) => move.newReplicas.includes(Number(broker))) && (
           <p>Broker {broker} will be cordoned, so that it gets no new replicas.</p>
         )}
