@@ -152,6 +152,7 @@ public sealed class TopicConfig
     {
         SegmentBytes = Int("segment.bytes"),
         SegmentMs = Long("segment.ms"),
+        IsSegmentMsSet = GetUsable("segment.ms").Source != ConfigSource.Default,
         SegmentJitterMs = Long("segment.jitter.ms"),
         SegmentIndexBytes = Int("segment.index.bytes"),
         IndexIntervalBytes = Int("index.interval.bytes"),

@@ -31,6 +31,13 @@ public sealed record TopicSettings
     /// <summary><c>segment.ms</c>: age at which a segment rolls.</summary>
     public required long SegmentMs { get; init; }
 
+    /// <summary>The retention by which a segment rolls too: that of a topic which deletes by time, unless somebody has
+    /// set <c>segment.ms</c>, <c>log.roll.ms</c> or <c>log.roll.hours</c>. Otherwise the largest number.</summary>
+    public long RetentionRollMs => IsDeleted && RetentionMs >= 0 && !IsSegmentMsSet ? RetentionMs : long.MaxValue;
+
+    /// <summary>Whether <see cref="SegmentMs"/> is set for the topic or the broker, and so is no default.</summary>
+    public required bool IsSegmentMsSet { get; init; }
+
     /// <summary><c>segment.jitter.ms</c>: the most by which <see cref="SegmentMs"/> is shortened at random.</summary>
     public required long SegmentJitterMs { get; init; }
 

@@ -21,6 +21,17 @@ public sealed class TopicConfigTests
         Assert.Equal(reason, TopicConfig.Validate(name, value));
 
     [Theory]
+    [InlineData("", "retention.ms=15000", 15_000)]
+    [InlineData("log.retention.hours=1", "cleanup.policy=compact,delete", 3_600_000)]
+    [InlineData("", "retention.ms=-1", long.MaxValue)]
+    [InlineData("", "retention.ms=15000\ncleanup.policy=compact", long.MaxValue)]
+    [InlineData("", "retention.ms=15000\nsegment.ms=604800000", long.MaxValue)]
+    [InlineData("log.roll.hours=168", "retention.ms=15000", long.MaxValue)]
+    [InlineData("log.roll.ms=60000", "retention.ms=15000", long.MaxValue)]
+    public void Segments_roll_by_the_retention_unless_their_age_is_set(string broker, string own, long rollMs) =>
+        Assert.Equal(rollMs, Topic(broker, own).Settings.RetentionRollMs);
+
+    [Theory]
     [InlineData("segment.bytes", "14")]
     [InlineData("retention.ms", "-1")]
     [InlineData("retention.ms", " 5 ")]

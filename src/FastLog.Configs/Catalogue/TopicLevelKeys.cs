@@ -91,7 +91,8 @@ internal static class TopicLevelKeys
         LongKey("segment.jitter.ms", "0", AtLeast(0), Medium, ClusterWide,
             "Maximum random jitter subtracted from segment.ms.").DefaultsTo("log.roll.jitter.ms").Used(),
         LongKey("segment.ms", "604800000", AtLeast(1), Medium, ClusterWide,
-            "A segment rolls when it is this old.").DefaultsTo("log.roll.ms").Used(),
+            "A segment rolls when it is this old. Unless this key, log.roll.ms or log.roll.hours is set, it also rolls "
+            + "by retention.ms.").DefaultsTo("log.roll.ms").Used(),
         BooleanKey("unclean.leader.election.enable", "false", Medium, ClusterWide,
             "Elect an out-of-sync replica as leader when no in-sync replica is left; records may be lost.")
             .DefaultsTo("unclean.leader.election.enable").Used(),

@@ -23,6 +23,7 @@ internal static class LogConfigs
     {
         SegmentBytes = settings.SegmentBytes,
         SegmentMs = settings.SegmentMs,
+        RetentionRollMs = settings.RetentionRollMs,
         SegmentJitterMs = settings.SegmentJitterMs,
         SegmentIndexBytes = settings.SegmentIndexBytes,
         IndexIntervalBytes = settings.IndexIntervalBytes,

@@ -1,6 +1,6 @@
 namespace FastLog.Storage;
 
-/// <summary>Decides when batches start a new segment: segment.bytes, segment.ms, segment.index.bytes.</summary>
+/// <summary>Decides when batches start a new segment: by size, by age, or for a full index.</summary>
 /// <param name="SizeInBytes">The size of the batches.</param>
 /// <param name="LastOffset">The offset of their last record.</param>
 /// <param name="MaxTimestampMs">Their largest timestamp; -1 for none.</param>
@@ -15,6 +15,9 @@ public readonly record struct RollRule(long SizeInBytes, long LastOffset, long M
     private const long SpreadAgeMsMin = 10 * 60 * 1000;
     private const long DelayMsMax = 10 * 60 * 1000;
     private const int SlacksPerAge = 10;
+
+    /// <summary>A replay of old records may pass the retention with every batch, and a roll costs syncs.</summary>
+    private const long RetentionPauseMs = 10 * 1000;
 
     /// <summary>
     /// The size that a segment may reach. Partitions that fill at the same rate would all roll at once, and their syncs
@@ -70,7 +73,18 @@ public readonly record struct RollRule(long SizeInBytes, long LastOffset, long M
             ? MaxTimestampMs - active.FirstTimestampMs
             : NowMs - active.CreatedMs;
         var jitterMs = Jitter(partition, active, Math.Min(config.SegmentJitterMs, config.RollMs));
-        return AgeMsMax(partition, config) - jitterMs - Math.Max(ageMs, 0);
+        ageMs = Math.Max(ageMs, 0);
+        return Math.Min(AgeMsMax(partition, config) - jitterMs - ageMs, RetentionRestMs(active, config, ageMs));
+    }
+
+    // The clock counts too, or a first record from the future would keep the segment open for all that follow it.
+    // A segment of an earlier run, or from before the clock was set back, does not pause.
+    private long RetentionRestMs(LogSegment active, LogConfig config, long ageMs)
+    {
+        var openMs = NowMs - active.FirstAppendMs;
+        return openMs is >= 0 and < RetentionPauseMs
+            ? long.MaxValue
+            : config.RetentionRollMs - Math.Max(ageMs, openMs ?? 0);
     }
 
     // The first comparison spares most appends the hash.

@@ -11,6 +11,9 @@ public sealed record LogConfig
     /// <summary>segment.ms: the span of record time in ms after which a segment rolls.</summary>
     public long SegmentMs { get; init; } = 604800000;
 
+    /// <summary>The retention in ms by which a segment rolls too, where nobody has set segment.ms.</summary>
+    public long RetentionRollMs { get; init; } = long.MaxValue;
+
     /// <summary>segment.jitter.ms: at most so many ms are taken off <see cref="SegmentMs"/>, another number each segment.</summary>
     public long SegmentJitterMs { get; init; }
 
@@ -102,7 +105,8 @@ public sealed record LogConfig
     };
 
     /// <summary>The span of record time in ms after which a segment rolls: what is not rolled is not compacted either.</summary>
-    internal long RollMs => IsCompacted ? Math.Min(SegmentMs, MaxCompactionLagMs) : SegmentMs;
+    internal long RollMs =>
+        Math.Min(RetentionRollMs, IsCompacted ? Math.Min(SegmentMs, MaxCompactionLagMs) : SegmentMs);
 
     /// <summary>Whether max.compaction.lag.ms promises by when old values are gone.</summary>
     public bool HasCompactionDeadline => IsCompacted && MaxCompactionLagMs < long.MaxValue;

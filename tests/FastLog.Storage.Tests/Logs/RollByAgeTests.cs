@@ -57,6 +57,68 @@ public sealed class RollByAgeTests
         Assert.Equal((2, 2), CountSegments(config, (minutesMax * MinuteMs) + 1));
     }
 
+    [Theory]
+    [InlineData(15_000, false)]
+    [InlineData(15_000, true)]
+    [InlineData(60 * MinuteMs, false)]
+    [InlineData(60 * MinuteMs, true)]
+    public void A_trickle_keeps_no_record_for_more_than_twice_the_retention(long retentionMs, bool isFollower)
+    {
+        var stand = new LogStand(config: new() { RetentionMs = retentionMs, RetentionRollMs = retentionMs });
+        for (var offset = 0; offset < 100; offset++)
+        {
+            stand.Clock.NowMs += retentionMs / 15;
+            var batch = TestBatches.Make(
+                1, timestampMs: stand.Clock.NowMs, baseOffset: isFollower ? offset : 0, leaderEpoch: 0);
+            stand.MustAppend(batch, isFollower ? AppendOrigin.Replication : AppendOrigin.Client);
+            stand.Flush();
+            stand.Directory.RollPlannedSegments();
+            stand.Directory.DeleteOldSegments([new(LogStand.Partition, offset + 1)]);
+
+            Assert.InRange(offset - stand.Log.LogStartOffset, Math.Min(offset, 15), 30);
+        }
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(60 * MinuteMs)]
+    public void A_replay_of_old_records_rolls_every_ten_seconds(long retentionMs)
+    {
+        var stand = new LogStand(config: new() { RetentionRollMs = retentionMs });
+        for (var second = 0; second < 60; second++, stand.Clock.NowMs += 1000)
+        {
+            AppendToAll(stand, ageMs: (60 - second) * 120 * MinuteMs);
+            stand.Directory.RollPlannedSegments();
+
+            Assert.Equal(1 + (second / 10), stand.Log.SegmentCount);
+        }
+    }
+
+    [Fact]
+    public void A_record_from_the_future_does_not_keep_its_segment_open()
+    {
+        var stand = new LogStand(config: new() { RetentionRollMs = MinuteMs });
+        AppendToAll(stand, ageMs: -30 * MinuteMs);
+        stand.Clock.NowMs += MinuteMs + 1;
+
+        AppendToAll(stand, ageMs: 0);
+
+        Assert.Equal(2, stand.Log.SegmentCount);
+    }
+
+    [Fact]
+    public async Task The_first_append_after_a_start_does_not_renew_an_expired_segment()
+    {
+        var stand = new LogStand(config: new() { RetentionRollMs = MinuteMs });
+        AppendToAll(stand, ageMs: 0);
+        stand.Clock.NowMs += 2 * MinuteMs;
+        await stand.RestartCleanly();
+
+        AppendToAll(stand, ageMs: 0);
+
+        Assert.Equal(2, stand.Log.SegmentCount);
+    }
+
     [Fact]
     public void A_planned_roll_is_dropped_when_the_segment_has_rolled_or_the_log_is_gone()
     {
