@@ -48,6 +48,7 @@ public sealed class NodeMaintenance(
         OnDisks(ShortPeriodMs, directory => directory.GrowHistory());
         OnDisks(ShortPeriodMs, LookAtSpace);
         OnDisks(ShortPeriodMs, LookAtSegments);
+        OnDisks(ShortPeriodMs, directory => directory.ClearJournal());
         OnDisks(given.RecoveryPointCheckpointIntervalMs, directory => directory.CheckpointRecoveryPoints());
         OnDisks(BusyLogsPeriodMs, directory => directory.CheckpointBusyLogs());
         OnDisks(given.HighWatermarkCheckpointIntervalMs, CheckpointHighWatermarks);

@@ -7,6 +7,9 @@ namespace FastLog.Storage;
 /// <content>The logs of a directory.</content>
 public sealed partial class LogDirectory
 {
+    // The most that a deleted log's folder and its records in the journal wait. Both are gone within a minute.
+    private const long ErasureDelayMsMax = 15_000;
+
     /// <summary>The partitions that lie in the directory, open or not, with the topic ids they were made for.</summary>
     public List<ExistingPartition> ExistingPartitions()
     {
@@ -67,7 +70,7 @@ public sealed partial class LogDirectory
     }
 
     /// <summary>
-    /// Deletes a partition's log, open or not: gone at once, its bytes after <see cref="LogDirectoryOptions.FileDeleteDelayMs"/>.
+    /// Deletes a partition's log, open or not: gone at once, and its bytes within a minute.
     /// A partition that is not there is no error.
     /// </summary>
     /// <exception cref="DiskException">The directory failed and is offline.</exception>
@@ -354,11 +357,12 @@ public sealed partial class LogDirectory
         _files.SyncDirectory(DirectoryPath);
         // A log of the same name made later must not be given their journaled bytes.
         _journal?.Forget(renamed.Select(folder => folder.Log?.Commits).OfType<LogCommits>());
+        _journal?.HurryClearing(ErasureDelayMsMax);
         foreach ((string path, var log, long delayMs, var keptLog) in renamed)
         {
             // Before anything else is written: a full disk finds its room here.
             if (keptLog is null || !Kept.TryAdd(keptLog))
-                Space.Removal.Add(path, delayMs, log?.SizeInBytes ?? 0);
+                Space.Removal.Add(path, Math.Min(delayMs, ErasureDelayMsMax), log?.SizeInBytes ?? 0);
         }
         Checkpoints.Drop(folders.Select(folder => folder.Partition));
     }

@@ -80,6 +80,25 @@ public sealed partial class LogDirectory
         return pause;
     }
 
+    /// <summary>Overwrites old records in the journal, which may be erased from their logs. For the broker's
+    /// scheduler, once a second.</summary>
+    public void ClearJournal() => Guarded(() =>
+    {
+        try
+        {
+            if (_journal?.ClearOld() is > 0 and var writtenBytes && !_journal.IsApart)
+            {
+                Disk.Device.CountBackground(writtenBytes);
+            }
+        }
+        catch (Exception failure) when (failure is not DiskException)
+        {
+            // A half may have been left without a catch-up that frees it.
+            FailAnywhere(failure);
+            throw;
+        }
+    });
+
     /// <summary>Says how much memory for recent records need not be offered to the kernel. For the broker's
     /// scheduler, once a second. It never waits for the disk.</summary>
     public void HoldHistory(Func<long> readSpareBytes)
@@ -323,6 +342,9 @@ public sealed partial class LogDirectory
             Guarded(EndJournal);
         }
 
+        // The broker may stay stopped for long, and erased records must not wait for its start.
+        Guarded(Space.Removal.RemoveAll);
+
         // What the next start may need on a disk that is still full.
         Space.KeepReserve();
         _journal?.Dispose();
@@ -334,7 +356,6 @@ public sealed partial class LogDirectory
     private void EndJournal()
     {
         _journal?.Clear();
-        _journal?.Dispose();
         var place = _journal?.Place ?? new JournalPlace(_files, DirectoryPath);
         Space.UseReserve(() => place.MoveTo(folder: null));
         Space.UseReserve(place.WriteFormat);

@@ -83,7 +83,9 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         _arriving = new ArrivingLogs(this, _resources);
         _repair = new DirectoryRepair(this, _resources);
         _directoryLock = directoryLock;
-        _journal = options.CommitJournalBytes > 0 ? new CommitJournal(files, path, options.CommitJournalBytes / 2) : null;
+        _journal = options.CommitJournalBytes > 0
+            ? new CommitJournal(files, path, options.CommitJournalBytes / 2, time)
+            : null;
         var batch = new DiskBatch(Disk, startsThreads ? options.SyncThreadsMax : 1);
         _flusher = new GroupCommitFlusher(this, _resources, _journal, batch, Fail);
         _journal?.OnHalfFull = (number, logs) =>
@@ -325,19 +327,17 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         }
 
         var place = _journal?.Place ?? new JournalPlace(_files, DirectoryPath);
-        if (_journal is null || (!Space.Reserve.IsWhole && Space.Reserve.IsEmpty))
-        {
-            // The journal is switched off, or the disk is full from before there was a reserve. Nothing in it counts any
-            // more, and it is made anew when it is wanted and there is room.
-            place.Delete();
-            Space.Reserve.Fill();
-        }
+
+        // Nothing in it counts any more, and it may hold erased records. The first commit makes a new one. A disk that
+        // was full before it had a reserve gets one out of its space.
+        place.Delete();
+        Space.Reserve.Fill();
 
         // A guard that stands for kept entries could not tell whether a journal outside was made, or is lost.
         var staysInside = _journal is null || new JournalGuard(_files, DirectoryPath).Exists;
         Space.UseReserve(() => place.MoveTo(staysInside ? null : _options.JournalDirectory));
         JournalFolder = place.Folder;
-        _journal?.Open();
+        _journal?.CreateIfGuarded();
     }
 
     private void Identify()

@@ -7,6 +7,7 @@ internal sealed partial class CommitJournal
     private void Create()
     {
         _file = files.Open(FilePath, FileOpenMode.CreateOrTruncate);
+        _ledger.FileLength = 0;
         try
         {
             // A disk without room for the first part of both halves gets no journal.
@@ -69,10 +70,12 @@ internal sealed partial class CommitJournal
     {
         var (half, file) = (_halves[number], SyncedFile());
         var start = _ledger.Start();
+        ClaimUpTo(half, half.Start + start.Length);
         file.Write(half.Start, start);
         half.FirstSequence = _ledger.Add(default, half.Start + start.Length);
         Sync();
         _rounds.NoteDurable(_ledger.Sequence);
+        half.Remains.BeginUse(half.Start + start.Length);
         (_half, _usedBytes) = (number, start.Length);
         half.Logs.Clear();
     }

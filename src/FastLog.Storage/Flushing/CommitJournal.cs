@@ -14,7 +14,7 @@ namespace FastLog.Storage;
 /// <para>Lock order: a log's lock, then this one. A log that is cut asks for <see cref="Forget"/> under its own lock,
 /// after it has counted the cut: an entry written before that is forgotten, and none is written after it.</para>
 /// </summary>
-internal sealed partial class CommitJournal(IFileSystem files, string directory, int halfBytes)
+internal sealed partial class CommitJournal(IFileSystem files, string directory, int halfBytes, TimeProvider time)
     : IScheduledJournal, IDisposable
 {
     public const string FileName = JournalNames.File;
@@ -59,40 +59,6 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
 
     /// <summary>Told when a half is full: its logs are to be synced, then <see cref="Free"/> is to be called with the number.</summary>
     public Action<long, LogCommits[]>? OnHalfFull { get; set; }
-
-    /// <summary>Takes an existing file over; whatever is in it counts no more. Without one, the first use makes it.</summary>
-    public void Open()
-    {
-        if (!files.FileExists(FilePath))
-            return;
-        lock (_lock)
-        {
-            try
-            {
-                _file = files.Open(FilePath, FileOpenMode.ReadWrite);
-            }
-            catch (DiskException refusal) when (refusal.IsRefused)
-            {
-                // Another user's. What it said was replayed, and the first use makes one of ours.
-                Place.Delete();
-                return;
-            }
-
-            // Halves of another size would keep their blocks, and a damaged file would fail when it is needed.
-            if (new JournalReader(_file).ReadHeaders() is [var found, _]
-                && found.HalfBytes == halfBytes
-                && _file.Length >= found.FirstLength)
-            {
-                _header = found;
-                _rounds.AddLane(new(_file, halfBytes, number: 0));
-                StartGeneration();
-                return;
-            }
-
-            Dispose();
-            Place.Delete();
-        }
-    }
 
     /// <summary>Gives commits their place behind all rounds so far. False when there is no room for them.</summary>
     /// <param name="round">A round that is not in flight. If this succeeds, <see cref="TryEnd"/> must follow.</param>
@@ -225,15 +191,40 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
         }
     }
 
-    /// <summary>All logs are synced in their own files: nothing in here is needed any more.</summary>
+    /// <summary>All logs are synced in their own files, so the file is deleted. The next use makes a new one.</summary>
     public void Clear()
     {
         lock (_lock)
         {
+            // Void first, so that nothing can be replayed if a later step fails.
             if (_file is not null)
                 UseDevice(VoidEntries);
-            _guard.Release();
             _isGuarded = false;
+            _guard.Release();
+            Dispose();
+            Array.ForEach(_halves, half => half.Reset());
+            UseDevice(Place.Delete);
+            CreateIfGuarded();
+        }
+    }
+
+    /// <summary>
+    /// Makes an empty file beside a guard that stands for a kept journal. Otherwise the loss of that one would pass for
+    /// the loss of this, which concerns every log.
+    /// </summary>
+    public void CreateIfGuarded()
+    {
+        lock (_lock)
+        {
+            try
+            {
+                if (_guard.Exists && IsUsable)
+                    Create();
+            }
+            catch (DiskException failure) when (failure.IsOutOfSpace)
+            {
+                // The kept journal explains the guard.
+            }
         }
     }
 
@@ -311,6 +302,7 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
             var place = _rounds.Add(round, _ledger, Half, NextPosition, out var lane);
             (_newest, _usedBytes) = ((lane, place.NextStart), (int)(place.End - Half.Start));
             Half.WrittenEnd = Math.Max(Half.WrittenEnd, place.WriteEnd);
+            ClaimUpTo(Half, place.WriteEnd);
             var sequence = _ledger.Sequence - entries.Length - (place.IsPadded ? 1 : 0);
             foreach (ref readonly var entry in entries)
                 Remember(entry, sequence++);
@@ -329,7 +321,11 @@ internal sealed partial class CommitJournal(IFileSystem files, string directory,
         if (entry.Flush is null)
             return;
         if (entry.Log.JournaledSequence < Half.FirstSequence)
+        {
             Half.Logs.Add(entry.Log);
+            Half.Remains.NoteRecords(SteadyMs + RecordAgeMsMax);
+        }
+
         entry.Log.JournaledSequence = sequence;
     }
 

@@ -15,4 +15,14 @@ internal sealed class JournalHalf(long start, int sizeInBytes)
 
     /// <summary>The logs that have entries in it.</summary>
     public List<LogCommits> Logs { get; } = [];
+
+    public JournalRemains Remains { get; } = new(start);
+
+    /// <summary>The file is deleted.</summary>
+    public void Reset()
+    {
+        WrittenEnd = 0;
+        Logs.Clear();
+        Remains.Reset();
+    }
 }

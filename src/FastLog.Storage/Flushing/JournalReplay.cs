@@ -47,11 +47,9 @@ internal sealed class JournalReplay(
                 _ends[partition] = JournaledLog.UnknownEnd;
             }
         }
-        else if (files.FileExists(path) && !Replay(path, partitions, isGuarded: _isGuarded && spent.Count == 0)
-            && path == Path.Combine(directory, CommitJournal.FileName))
+        else if (files.FileExists(path))
         {
-            // Its blocks may be bad. One that lies outside is never used again.
-            spent.Add(path);
+            Replay(path, partitions, isGuarded: _isGuarded && spent.Count == 0);
         }
 
         Finish(spent);
@@ -104,8 +102,7 @@ internal sealed class JournalReplay(
         }
     }
 
-    /// <summary>False when the file is damaged.</summary>
-    private bool Replay(string path, ICollection<TopicPartition> partitions, bool isGuarded)
+    private void Replay(string path, ICollection<TopicPartition> partitions, bool isGuarded)
     {
         CachedPages.Drop(files, path);
         using var file = files.Open(path, FileOpenMode.Read);
@@ -141,7 +138,6 @@ internal sealed class JournalReplay(
         NoteMissingFolders(found);
         Keep(journal, refused);
         file.Uncache(position: 0, length: 0);
-        return !survey.HasLoss && journal.UnreadableBlocks.Count == 0;
     }
 
     // The ends of its logs were noted when it was made, except by an earlier release.

@@ -6,7 +6,7 @@ namespace FastLog.Storage;
 /// <summary>
 /// Deletes renamed files and directories some time after they left their log, so that readers that are about to open
 /// them still can. On a full disk they go at once: there the wait would help nobody, as open files stay readable, and space is
-/// wanted. What is pending at a stop is found by its name at the next start.
+/// wanted. What is pending at a crash is found by its name at the next start.
 /// </summary>
 internal sealed class DelayedRemoval : IDisposable
 {
@@ -68,11 +68,15 @@ internal sealed class DelayedRemoval : IDisposable
     /// <returns>How many files and directories went.</returns>
     public int RemoveDue() => RemoveDue(countMin: int.MaxValue);
 
-    private int RemoveDue(int countMin)
+    /// <summary>Deletes all that is pending, when nobody reads any more.</summary>
+    public void RemoveAll() => Remove(countMin: int.MaxValue, waits: false);
+
+    private int RemoveDue(int countMin) => Remove(countMin, waits: !HasPending || !_isDiskFull());
+
+    private int Remove(int countMin, bool waits)
     {
         var untilMs = NowMs + TickMsMax;
         int removed = 0;
-        bool waits = !HasPending || !_isDiskFull();
         while ((removed < countMin || !waits || NowMs < untilMs) && TryTakeDue(waits, out string path))
         {
             try

@@ -78,7 +78,7 @@ public sealed class ConcurrentSyncTests
     public void A_failed_sync_of_the_journal_is_not_made_good_by_the_one_that_forgets_a_log()
     {
         var stand = new LogStand();
-        using var journal = new CommitJournal(stand.Files, stand.RootPath, 10_000);
+        using var journal = new CommitJournal(stand.Files, stand.RootPath, 10_000, stand.Clock);
         Append(stand.Log, Small);
         Assert.True(stand.Log.Commits.TryBeginFlush(stand.Directory, out var flush));
         Assert.True(journal.TryCommit([flush]));

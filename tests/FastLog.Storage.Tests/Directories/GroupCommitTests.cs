@@ -308,7 +308,7 @@ public sealed class GroupCommitTests
         Assert.True(stand.Log.Commits.TryBeginFlush(stand.Directory, out PendingFlush flush));
         stand.Log.TruncateTo(0);
         stand.MustAppend(TestBatches.Make(1, "new"));
-        using CommitJournal journal = new(stand.Files, stand.RootPath, 10_000);
+        using CommitJournal journal = new(stand.Files, stand.RootPath, 10_000, stand.Clock);
         Span<PendingFlush> flushes = [flush];
         Assert.True(journal.TryCommit(flushes));
         Assert.False(flushes[0].IsCommitted);

@@ -34,7 +34,7 @@ public sealed class JournalOrderTests
         Assert.True(stand.Log.Commits.TryBeginFlush(stand.Directory, out PendingFlush flush));
         using SegmentFile reader = stand.Log.Set.Segments[^1].Log.Acquire();
         stand.Log.Abandon();
-        using CommitJournal journal = new(stand.Files, stand.RootPath, 10_000);
+        using CommitJournal journal = new(stand.Files, stand.RootPath, 10_000, stand.Clock);
         Span<PendingFlush> flushes = [flush];
         Assert.True(journal.TryCommit(flushes));
         Assert.False(flushes[0].IsCommitted);
@@ -47,7 +47,7 @@ public sealed class JournalOrderTests
         AppendToAll(stand, "first");
         stand.Flush();
         AppendToAll(stand, "second");
-        using CommitJournal journal = new(stand.Files, stand.RootPath, 10_000);
+        using CommitJournal journal = new(stand.Files, stand.RootPath, 10_000, stand.Clock);
         Span<PendingFlush> flushes = new PendingFlush[2];
         Assert.True(stand.Logs[0].Commits.TryBeginFlush(stand.Directory, out flushes[0]));
         Assert.True(stand.Logs[1].Commits.TryBeginFlush(stand.Directory, out flushes[1]));
@@ -117,7 +117,7 @@ public sealed class JournalOrderTests
         stand.Flush();
         stand.MustAppend(TestBatches.Make(1));
         Assert.True(stand.Log.Commits.TryBeginFlush(stand.Directory, out PendingFlush flush));
-        using (CommitJournal journal = new(stand.Files, stand.RootPath, 10_000))
+        using (CommitJournal journal = new(stand.Files, stand.RootPath, 10_000, stand.Clock))
         {
             Span<PendingFlush> flushes = [flush];
             Assert.True(journal.TryCommit(flushes));
@@ -293,7 +293,8 @@ public sealed class JournalOrderTests
         stand.MustAppend(TestBatches.Make(1, new string('x', 600)));
         Assert.True(stand.Log.Commits.TryBeginFlush(stand.Directory, out PendingFlush flush));
         List<long> full = [];
-        using CommitJournal journal = new(stand.Files, stand.RootPath, 1500) { OnHalfFull = (number, _) => full.Add(number) };
+        using CommitJournal journal = new(stand.Files, stand.RootPath, 1500, stand.Clock);
+        journal.OnHalfFull = (number, _) => full.Add(number);
         FillUntil(() => full.Count == 1);
         journal.Clear();
         FillUntil(() => full.Count == 2);

@@ -61,12 +61,11 @@ public sealed class JournalReplayTests
         var stand = new LogStand(old.Files, logs: 2, options: options);
         stand.Append();
         stand.Flush();
+        var length = stand.Files.FileLength(stand.JournalPath);
         stand.CutPower(survival: 0);
 
         Assert.Equal(BatchesCount + 1, stand.ReadAll().Count);
-        Assert.Equal(
-            JournalHeader.BlockBytes + journalBytes,
-            stand.Files.FileLength(Path.Combine(stand.RootPath, CommitJournal.FileName)));
+        Assert.Equal(JournalHeader.BlockBytes + journalBytes, length);
     }
 
     [Fact]

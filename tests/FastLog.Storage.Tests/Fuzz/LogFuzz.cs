@@ -28,7 +28,7 @@ internal sealed class LogFuzz
 
     public LogFuzz(
         int seed, long flushMessages, bool isPlanned = false, bool takesSnapshots = false,
-        RoundMistake? overlaps = null)
+        RoundMistake? overlaps = null, bool clearsJournal = false)
     {
         _random = new Random(seed);
         _isPlanned = isPlanned;
@@ -86,7 +86,11 @@ internal sealed class LogFuzz
         _journalDamage = new JournalDamage(new Random(seed), _stand, _logs);
         Snapshots = takesSnapshots ? new SnapshotSteps(_random, _stand, _logs) : null;
         Rounds = overlaps is { } mistake ? new OverlappingRounds(_random, _stand, _logs, mistake) : null;
+        Clearing = clearsJournal ? new ClearingSteps(_random, _stand) : null;
     }
+
+    /// <summary>Null in a history without such steps.</summary>
+    public ClearingSteps? Clearing { get; }
 
     /// <summary>Null in a history without such steps.</summary>
     public OverlappingRounds? Rounds { get; }
@@ -119,6 +123,8 @@ internal sealed class LogFuzz
             {
                 if (!stopsInside && _random.Next(_stepsPerCrash) == 0)
                     await Stop();
+                else if (Clearing is not null && _random.Next(6) == 0)
+                    Do("clear journal", _random.Next(8) == 0 ? Clearing.Finish : Clearing.StepOrCrash);
                 else if (Rounds is not null && _random.Next(4) == 0)
                     Do("rounds in flight", OverlapRounds);
                 else if (Snapshots is not null && _random.Next(3) == 0)
@@ -165,7 +171,9 @@ internal sealed class LogFuzz
             _failing.Arm(callsMax: 6);
         bool hasFailed = !TryWhileFailing(() =>
         {
-            if (Snapshots is not null && _random.Next(3) == 0)
+            if (Clearing is not null && _random.Next(6) == 0)
+                Do("clear journal", Clearing.Step);
+            else if (Snapshots is not null && _random.Next(3) == 0)
                 Do("transact or snapshot", Snapshots.Step);
             else
                 Step(isRare ? _random.Next(83, 97) : _random.Next(97));

@@ -109,6 +109,36 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
     }
 
     [Theory]
+    [InlineData(null)]
+    [InlineData(RoundMistake.None)]
+    public async Task So_do_those_that_crash_while_the_journal_is_cleared(RoundMistake? overlaps)
+    {
+        var operations = Setting("FASTLOG_FUZZ_OPERATIONS", 240_000) / Histories / 5;
+        var (crashesCount, discardsCount, emptiedCount) = (0, 0, 0);
+        for (var seed = TestSeed.Value; seed < TestSeed.Value + SeedsCount; seed++)
+        {
+            var clearing = (await Run(seed, operations, overlaps: overlaps, clearsJournal: true)).Clearing!;
+            crashesCount += clearing.CrashesCount;
+            discardsCount += clearing.DiscardsCount;
+            emptiedCount += clearing.EmptiedCount;
+        }
+
+        output.WriteLine($"{crashesCount} crashes in clearings, {discardsCount} full disks, {emptiedCount} emptied");
+        Assert.All([crashesCount, discardsCount, emptiedCount], count => Assert.NotEqual(0, count));
+    }
+
+    [Fact]
+    public async Task So_do_those_in_which_calls_fail_while_the_journal_is_cleared()
+    {
+        var operations = Setting("FASTLOG_FUZZ_OPERATIONS", 240_000) / Histories / 5;
+        for (var seed = TestSeed.Value; seed < TestSeed.Value + SeedsCount; seed++)
+        {
+            var fuzz = await Run(seed, operations, failsCalls: true, clearsJournal: true);
+            Assert.Contains("clear journal", fuzz.Counts.Keys);
+        }
+    }
+
+    [Theory]
     [InlineData(RoundMistake.EarlyAnswer)]
     [InlineData(RoundMistake.ReplayBeyondHole)]
     public async Task A_planted_mistake_with_rounds_in_flight_is_noticed(RoundMistake mistake)
@@ -176,9 +206,10 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
         bool isPlanned = false,
         bool failsCalls = false,
         bool takesSnapshots = false,
-        RoundMistake? overlaps = null)
+        RoundMistake? overlaps = null,
+        bool clearsJournal = false)
     {
-        LogFuzz fuzz = new(seed, flushMessages, isPlanned, takesSnapshots, overlaps);
+        LogFuzz fuzz = new(seed, flushMessages, isPlanned, takesSnapshots, overlaps, clearsJournal);
         try
         {
             await (failsCalls ? fuzz.RunWithFailingCalls(operations) : fuzz.Run(operations));
