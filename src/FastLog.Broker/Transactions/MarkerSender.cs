@@ -46,7 +46,8 @@ public sealed class MarkerSender(
         ? context.WaitAsync(ending.Task, context.Node.Config.Transactions.AddPartitionsBackoffMsMax)
         : Task.CompletedTask;
 
-    private static WriteTxnMarkersRequest ToRequest(TransactionMarker marker, List<TopicPartition> partitions)
+    private static WriteTxnMarkersRequest ToRequest(
+        MetadataImage image, TransactionMarker marker, List<TopicPartition> partitions)
     {
         var request = new WriteTxnMarkersRequest();
         var entry = request.Markers.Add();
@@ -59,6 +60,7 @@ public sealed class MarkerSender(
         {
             var topicEntry = entry.Topics.Add();
             topicEntry.Name = topic.Key;
+            topicEntry.TopicId = image.FindTopic(topic.Key)!.Id;
             topicEntry.PartitionIndexes.AddRange([.. topic.Select(p => p.Partition)]);
         }
 
@@ -123,10 +125,8 @@ public sealed class MarkerSender(
         }
 
         delivery.ForgetMissing(p => image.FindPartition(p.Topic, p.Partition) is not null);
-        var asked = delivery.Remaining
-            .GroupBy(p => image.LeaderOf(p))
-            .Select(led => AskAsync(led.Key, order.Marker, [.. led]));
-        foreach (var (partition, error) in (await Task.WhenAll(asked).ConfigureAwait(false)).SelectMany(some => some))
+        foreach (var (partition, error) in
+            await AskAllAsync(image, order.Marker, delivery.Remaining).ConfigureAwait(false))
         {
             delivery.OnAnswer(partition, error);
             if (error == ErrorCode.InvalidProducerEpoch && !delivery.IsFenced && refusing.Add(partition))
@@ -148,8 +148,7 @@ public sealed class MarkerSender(
     private async Task<bool> TryPayAsync(
         MetadataImage image, TransactionMarker marker, DeletedTopicMarkers owed, MarkerDelivery delivery)
     {
-        var asked = owed.Restored.GroupBy(p => image.LeaderOf(p)).Select(led => AskAsync(led.Key, marker, [.. led]));
-        var answers = (await Task.WhenAll(asked).ConfigureAwait(false)).SelectMany(some => some).ToList();
+        var answers = (await AskAllAsync(image, marker, owed.Restored).ConfigureAwait(false)).ToList();
         var isPaid = answers.Count(answer => answer.Item2 == ErrorCode.None) == owed.Restored.Count
             && await owed.TryReportAsync(context).ConfigureAwait(false);
         foreach (var (partition, error) in answers.Where(answer => isPaid || answer.Item2 != ErrorCode.None))
@@ -160,16 +159,27 @@ public sealed class MarkerSender(
         return isPaid;
     }
 
-    private Task<Answers> AskAsync(int leader, TransactionMarker marker, List<TopicPartition> partitions)
+    /// <summary>Sends the marker to partitions that the image has, as parts of the topics that it has.</summary>
+    private async Task<Answers> AskAllAsync(
+        MetadataImage image, TransactionMarker marker, IEnumerable<TopicPartition> partitions)
+    {
+        var asked = partitions.GroupBy(p => image.LeaderOf(p))
+            .Select(led => AskAsync(image, led.Key, marker, [.. led]));
+        return (await Task.WhenAll(asked).ConfigureAwait(false)).SelectMany(some => some);
+    }
+
+    private Task<Answers> AskAsync(
+        MetadataImage image, int leader, TransactionMarker marker, List<TopicPartition> partitions)
     {
         var question = new Question<WriteTxnMarkersResponse, Answers>(
-            async () => partitions.Zip(
-                await Task.WhenAll(partitions.Select(p => writer.WriteAsync(marker, p))).ConfigureAwait(false)),
-            () => ToRequest(marker, partitions),
+            async () => partitions.Zip(await Task.WhenAll(partitions.Select(WriteAsync)).ConfigureAwait(false)),
+            () => ToRequest(image, marker, partitions),
             Read,
             _ => [],
             Timeout.Infinite);
         return context.AskLeaderAsync(leader, partitions, question);
+
+        Task<ErrorCode> WriteAsync(TopicPartition p) => writer.WriteAsync(marker, p, image.FindTopic(p.Topic)!.Id);
     }
 
     private Task<ShardAnswer> CompleteAsync(MarkerOrder order, TaskCompletionSource ending)

@@ -21,11 +21,16 @@ public sealed class MarkerWriter(CoordinatorContext context, GroupCoordinator gr
     /// <summary>Writes a marker; completes when every in-sync replica has it on its disk.</summary>
     /// <param name="marker">The marker.</param>
     /// <param name="partition">Where to write it.</param>
+    /// <param name="topicId">The topic that the sender knows by that name; zero for whichever has it. Another topic
+    /// refuses the marker, or a coordinator that has not heard of a deletion would take the deleted one for done.
+    /// </param>
     /// <returns>None, or why it is not there, or not for certain.</returns>
-    public Task<ErrorCode> WriteAsync(TransactionMarker marker, TopicPartition partition) =>
+    public Task<ErrorCode> WriteAsync(TransactionMarker marker, TopicPartition partition, Guid topicId) =>
         partition.Topic == InternalTopics.ConsumerOffsets ? EndOffsetsAsync(marker, partition.Partition)
-        : context.Node.Replicas.Find(partition.Topic, partition.Partition) is { } found ? ReplicateAsync(marker, found)
-        : Task.FromResult(context.Node.Replicas.WhyMissing(partition.Topic, partition.Partition));
+        : context.Node.Replicas.Find(partition.Topic, partition.Partition) is not { } found
+            ? Task.FromResult(context.Node.Replicas.WhyMissing(partition.Topic, partition.Partition))
+        : topicId != Guid.Empty && topicId != found.Replica.TopicId ? Task.FromResult(ErrorCode.InconsistentTopicId)
+        : ReplicateAsync(marker, found);
 
     private Task<ErrorCode> ReplicateAsync(TransactionMarker marker, Partition partition)
     {

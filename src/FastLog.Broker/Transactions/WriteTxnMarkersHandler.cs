@@ -39,7 +39,7 @@ internal sealed class WriteTxnMarkersHandler(MarkerWriter markers)
                 {
                     var entry = topicEntry.Partitions.Add();
                     entry.PartitionIndex = index;
-                    writes.Add(WriteAsync(marker, new TopicPartition(topic.Name, index), entry));
+                    writes.Add(WriteAsync(marker, new TopicPartition(topic.Name, index), topic.TopicId, entry));
                 }
             }
         }
@@ -56,6 +56,7 @@ internal sealed class WriteTxnMarkersHandler(MarkerWriter markers)
     private async Task WriteAsync(
         TransactionMarker marker,
         TopicPartition partition,
+        Guid topicId,
         WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult entry) =>
-        entry.ErrorCode = await markers.WriteAsync(marker, partition).ConfigureAwait(false);
+        entry.ErrorCode = await markers.WriteAsync(marker, partition, topicId).ConfigureAwait(false);
 }

@@ -203,6 +203,30 @@ public sealed class UndeleteTests
             s.Expect(aborted.Count == (commits ? 0 : 1));
         });
 
+    [Fact]
+    public void A_coordinator_that_has_not_heard_of_the_deletion_does_not_settle_for_the_new_topic() =>
+        Scenario.Run(Plans.Brokers(2), s =>
+        {
+            s.StartCluster();
+            s.CreateTopic(InternalTopics.TransactionState, [2]);
+            var producer = new InitProducerIdResponse();
+            s.Await(() => (producer = TryInit(s, coordinator: 2)).ErrorCode == ErrorCode.None);
+            WriteInTransaction(s, producer.ProducerId, sequence: 0);
+
+            s.Separate(2, from: [101]);
+            var id = s.Delete();
+            s.CreateTopic(Topic, [1]);
+            s.Await(() => s.Node(1).Replicas!.Find(Topic, 0) is { } made && made.Replica.TopicId != id);
+            EndTransaction(s, producer.ProducerId, commits: true, coordinator: 2);
+            s.ExpectFor(300, () => s.LogOf(1)!.LogEndOffset == 0);
+            s.Heal();
+
+            s.Await(() => s.Cluster.Image.Deletions.Find(id)!.Ends.Count == 1);
+            s.Undelete(id, newName: "back");
+            s.Await(() => s.Cluster.LeaderOf("back", 0) is var (leader, _)
+                && s.Node(leader).Replicas!.Find("back", 0)?.LastStableOffset == 2);
+        });
+
     [Theory]
     [InlineData(Topic)]
     [InlineData("back")]
@@ -330,8 +354,8 @@ public sealed class UndeleteTests
         return producer.ProducerId;
     }
 
-    private static InitProducerIdResponse TryInit(Scenario s) =>
-        s.Ask(1, new InitProducerIdRequest { TransactionalId = "x", TransactionTimeoutMs = 60_000 });
+    private static InitProducerIdResponse TryInit(Scenario s, int coordinator = 1) =>
+        s.Ask(coordinator, new InitProducerIdRequest { TransactionalId = "x", TransactionTimeoutMs = 60_000 });
 
     private static void WriteInTransaction(Scenario s, long producerId, int sequence)
     {
@@ -340,10 +364,10 @@ public sealed class UndeleteTests
         s.Expect(Produce(s, batch, "x").ErrorCode == ErrorCode.None);
     }
 
-    private static void EndTransaction(Scenario s, long producerId, bool commits)
+    private static void EndTransaction(Scenario s, long producerId, bool commits, int coordinator = 1)
     {
         var end = new EndTxnRequest { TransactionalId = "x", ProducerId = producerId, Committed = commits };
-        s.Expect(s.Ask(1, end).ErrorCode == ErrorCode.None);
+        s.Expect(s.Ask(coordinator, end).ErrorCode == ErrorCode.None);
     }
 
     private static ProduceResponse.PartitionProduceResponse Produce(
