@@ -211,11 +211,11 @@ public sealed partial class ReplicaRegistry
         _byName.GetValueOrDefault(partition.Topic)?.FindOpening(partition.Partition);
 
     // Other brokers send clients here as soon as they know of a partition, and nothing is wrong with the disk then.
-    private bool IsComingOrGoing(TopicImage? topic, int index) =>
+    private bool IsComingOrGoing(TopicImage? topic, TopicReplicas replicas, int index) =>
         topic is null
         || (_underWay is { } delta
             && delta.Before.FindTopic(topic.Id)?.FindPartition(index)?.HasReplica(_nodeId) != true)
-        || FindOpening(new(topic.Name, index)) is { IsNew: true };
+        || replicas.FindOpening(index) is { IsNew: true } or { FormerIds.Count: > 0 };
 
     private ErrorCode WhyMissing(TopicImage? topic, TopicReplicas replicas, int index)
     {
@@ -226,7 +226,7 @@ public sealed partial class ReplicaRegistry
 
         var partition = topic?.FindPartition(index);
         var isLedElsewhere = partition?.Leader >= 0 && partition.Leader != _nodeId;
-        if (isLedElsewhere || partition?.HasReplica(_nodeId) == false || IsComingOrGoing(topic, index))
+        if (isLedElsewhere || partition?.HasReplica(_nodeId) == false || IsComingOrGoing(topic, replicas, index))
         {
             return ErrorCode.NotLeaderOrFollower;
         }

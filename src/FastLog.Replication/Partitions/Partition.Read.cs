@@ -35,6 +35,13 @@ public sealed partial class Partition
         var read = Replica.Remote is null
             ? ReadLog(offset, bytesMax, isolation, atLeastOneBatch)
             : ReadTiered(offset, bytesMax, isolation, atLeastOneBatch);
+
+        // The log of a deleted topic may close under a read, and nothing is wrong with the disk then.
+        if (read.Error == ErrorCode.KafkaStorageError && Failure is not ErrorCode.None and var failure)
+        {
+            return new LogRead(failure, read.EndOffset);
+        }
+
         return read.IsDamaged && Replica.MayBeRepaired
             ? read with { IsUnderRepair = true }
             : read;
