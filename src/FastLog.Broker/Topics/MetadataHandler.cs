@@ -83,7 +83,20 @@ internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
         }
 
         AddOperations(response, request, context);
+        if (request.IncludeFormerIds && !image.Deletions.IsEmpty)
+        {
+            AddFormerIds(response, image.Deletions);
+        }
+
         return response;
+    }
+
+    private static void AddFormerIds(MetadataResponse response, Deletions deletions)
+    {
+        foreach (var topic in response.Topics.Where(topic => topic.ErrorCode == ErrorCode.None))
+        {
+            topic.FormerIds.AddRange([.. deletions.Before(topic.TopicId).Reverse().Select(deletion => deletion.Id)]);
+        }
     }
 
     /// <summary>Null for a topic that is asked for by id: Java sends an empty name beside it.</summary>

@@ -1,6 +1,7 @@
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Requests;
 using FastLog.Cluster;
+using FastLog.Metadata.Images;
 using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -110,7 +111,7 @@ internal sealed class UsageService
             }
         }
 
-        foreach (var (id, use) in ReadUses())
+        foreach (var (id, use) in ReadUses(image.Deletions))
         {
             if (NameOf(id) is { } topic)
             {
@@ -149,12 +150,16 @@ internal sealed class UsageService
         }
     }
 
-    private Dictionary<Guid, TopicUse> ReadUses()
+    // A restored topic was in use whenever it was under its former ids.
+    private Dictionary<Guid, TopicUse> ReadUses(Deletions deletions)
     {
         lock (_gate)
         {
             TakeTimesFromMeters();
-            return new(_uses);
+            return _uses
+                .AggregateBy(
+                    one => deletions.LatestIdOf(one.Key), default(TopicUse), (use, one) => use.Merge(one.Value))
+                .ToDictionary();
         }
     }
 
@@ -183,7 +188,9 @@ internal sealed class UsageService
                 return;
             }
 
-            foreach (var id in _uses.Keys.Where(id => _node.Image.FindTopic(id) is null).ToList())
+            var image = _node.Image;
+            var gone = _uses.Keys.Where(id => image.FindTopic(id) is null && image.Deletions.Find(id) is null);
+            foreach (var id in gone.ToList())
             {
                 _uses.Remove(id);
             }

@@ -160,7 +160,8 @@ internal sealed partial class ClusterClient
 
     private static MetadataRequest RequestFor(IReadOnlyCollection<string>? topics, bool allowAutoTopicCreation)
     {
-        MetadataRequest request = new() { AllowAutoTopicCreation = allowAutoTopicCreation, Topics = null };
+        MetadataRequest request =
+            new() { AllowAutoTopicCreation = allowAutoTopicCreation, Topics = null, IncludeFormerIds = true };
         if (topics is not null)
         {
             request.Topics = [];
@@ -224,7 +225,10 @@ internal sealed partial class ClusterClient
         topic.Name!,
         topic.TopicId,
         topic.IsInternal,
-        [.. topic.Partitions.OrderBy(partition => partition.PartitionIndex).Select(ToMetadata)]);
+        [.. topic.Partitions.OrderBy(partition => partition.PartitionIndex).Select(ToMetadata)])
+    {
+        FormerIds = [.. topic.FormerIds],
+    };
 
     private static PartitionMetadata ToMetadata(MetadataResponse.MetadataResponsePartition partition) => new(
         partition.PartitionIndex,

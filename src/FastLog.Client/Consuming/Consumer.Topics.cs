@@ -5,7 +5,8 @@ using Microsoft.Extensions.Logging;
 
 namespace FastLog.Client;
 
-/// <content>Which topics stand behind the names: one that was deleted and made anew begins anew.</content>
+/// <content>Which topics stand behind the names: one that was deleted and made anew begins anew, and one that was
+/// restored goes on.</content>
 public sealed partial class Consumer
 {
     private const long TopicsCheckedAgeMsMax = 1_000;
@@ -82,12 +83,13 @@ public sealed partial class Consumer
             _cluster.Retries.Add(partition.Name.ToString(), ErrorCode.LeaderNotAvailable, "there is no such partition");
         }
 
-        var isAnother = partition.TopicId != Guid.Empty && topic.Id != Guid.Empty && partition.TopicId != topic.Id;
+        var isAnother = partition.TopicId != Guid.Empty && topic.Id != Guid.Empty
+            && !topic.HasOrHadId(partition.TopicId);
         RememberTopicLocked(topic);
         partition.TopicId = topic.Id;
         if (isAnother)
         {
-            StartAnewLocked(partition);
+            StartAnewLocked(partition, topic);
         }
     }
 
@@ -128,7 +130,11 @@ public sealed partial class Consumer
         }
 
         _topicIdsGone.Add(before);
-        if (FollowsTopics)
+        if (topic.HasOrHadId(before))
+        {
+            Options.Logger.LogInformation("topic {Topic} was deleted and restored", topic.Name);
+        }
+        else if (FollowsTopics)
         {
             _topicsMadeAnew.Add(topic.Name);
             Options.Logger.LogWarning(
@@ -136,11 +142,17 @@ public sealed partial class Consumer
         }
     }
 
-    private void StartAnewLocked(AssignedPartition partition)
+    private void StartAnewLocked(AssignedPartition partition, TopicMetadata topic)
     {
         if (FollowsTopics)
         {
             partition.StartAnew();
+
+            // A restored topic has got its name back from the one that was read, and with it the group's offsets.
+            if (topic.FormerIds.Count > 0 && Options.GroupId is not null)
+            {
+                partition.JumpToCommitted();
+            }
         }
         else if (!partition.HasFailed)
         {
@@ -202,7 +214,8 @@ public sealed partial class Consumer
 
         var latest = _topicIds;
         return ReferenceEquals(latest, topicIds) ? offsets : offsets
-            .Where(item => !topicIds.TryGetValue(item.Key.Topic, out var id) || latest[item.Key.Topic] == id)
+            .Where(item => !topicIds.TryGetValue(item.Key.Topic, out var id) || latest[item.Key.Topic] == id
+                || _cluster.Metadata.Topic(item.Key.Topic)?.FormerIds.Contains(id) == true)
             .ToDictionary();
     }
 }

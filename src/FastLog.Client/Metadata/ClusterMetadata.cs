@@ -25,7 +25,16 @@ public sealed record PartitionMetadata(
 /// <param name="Id">Its id; zero when the broker does not say.</param>
 /// <param name="IsInternal">Whether it belongs to the broker itself.</param>
 /// <param name="Partitions">All partitions, by their number from 0 on.</param>
-public sealed record TopicMetadata(string Name, Guid Id, bool IsInternal, IReadOnlyList<PartitionMetadata> Partitions);
+public sealed record TopicMetadata(string Name, Guid Id, bool IsInternal, IReadOnlyList<PartitionMetadata> Partitions)
+{
+    /// <summary>The ids that it had before it was deleted and restored, the oldest first. Only FastLog has any.
+    /// </summary>
+    public IReadOnlyList<Guid> FormerIds { get; init; } = [];
+
+    /// <summary>Whether it is the topic of that id, or was restored from it. Then offsets that were read under that id
+    /// still hold.</summary>
+    public bool HasOrHadId(Guid id) => id == Id || FormerIds.Contains(id);
+}
 
 /// <summary>What a client knows of a cluster; immutable.</summary>
 public sealed class ClusterMetadata

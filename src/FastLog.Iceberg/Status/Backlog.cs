@@ -38,7 +38,7 @@ public sealed record Backlog(long? Lag, IReadOnlyList<TableGap> Deleted, string?
             return null;
         }
 
-        var isReplaced = UuidText.Format(topic.Id) != progress.TopicId;
+        var isReplaced = !topic.FormerIds.Append(topic.Id).Select(UuidText.Format).Contains(progress.TopicId);
         partitions ??= [.. topic.Partitions.Select(partition => new TopicAndPartition(topic.Name, partition.Index))];
         var ends = await ListAsync(partitions, StartPosition.Latest);
         var lagging = ends.Keys.Where(name => OffsetOf(name) < ends[name]).OrderBy(name => name.Partition).ToList();

@@ -162,7 +162,7 @@ internal sealed class TablePair
     {
         Main = await LoadAsync(Definition.Name, cancellationToken);
         var stored = TableProgress.Of(Main);
-        Progress = stored?.Follow(source, _context.NowMs) ?? source with { CommittedMs = _context.NowMs };
+        Progress = stored?.Follow(source, Main, _context.NowMs) ?? source with { CommittedMs = _context.NowMs };
         await DeliverOutboxAsync(cancellationToken);
         if (ReferenceEquals(Progress, stored))
         {
@@ -170,6 +170,7 @@ internal sealed class TablePair
         }
 
         var change = await PrepareAsync(Progress, [], [], cancellationToken);
+        change = stored?.KeepIn(change, Progress) ?? change;
         Take(await Catalog.CommitAsync(Definition.Name, change, cancellationToken));
         return true;
     }

@@ -12,6 +12,8 @@ public sealed record TableProgress(string ClusterId, string Topic, string TopicI
 {
     public const string Key = "fastlog.progress";
 
+    // Followed by a topic id. No summary has these properties, because each snapshot would repeat them.
+    private const string FormerKeyPrefix = Key + ".";
     private const int CurrentVersion = 1;
     private const int HistoryCountMax = 16;
 
@@ -50,6 +52,7 @@ public sealed record TableProgress(string ClusterId, string Topic, string TopicI
     /// <summary>The last ones, oldest first.</summary>
     public IReadOnlyList<TableGap> Gaps { get; init; } = [];
 
+    /// <summary>Ids that never return, oldest first. A source has those that it was restored from.</summary>
     public IReadOnlyList<string> FormerTopicIds { get; init; } = [];
 
     /// <summary>Null for a table without a snapshot.</summary>
@@ -77,9 +80,10 @@ public sealed record TableProgress(string ClusterId, string Topic, string TopicI
         partition < Offsets.Count ? Offsets[partition] : 0,
         partition < LeaderEpochs.Count ? LeaderEpochs[partition] : -1);
 
-    /// <summary>This, if the source is the table's topic; a new beginning, if that was created again.</summary>
+    /// <summary>This, if the source is the table's topic; a new beginning, if that was created again; and where the
+    /// table left it, if it was restored.</summary>
     /// <exception cref="InvalidDataException">The table must not take the source's records.</exception>
-    public TableProgress Follow(TableProgress source, long nowMs)
+    public TableProgress Follow(TableProgress source, TableMetadata table, long nowMs)
     {
         if (source.ClusterId != ClusterId || source.Topic != Topic)
         {
@@ -92,13 +96,29 @@ public sealed record TableProgress(string ClusterId, string Topic, string TopicI
             throw new InvalidDataException($"a broker still describes the deleted topic with the id {source.TopicId}");
         }
 
-        return source.TopicId == TopicId ? this : With([new(-1, -1, -1, GapCause.TopicReplaced, nowMs)], nowMs) with
+        if (source.TopicId == TopicId)
+        {
+            return this;
+        }
+
+        var isRestored = source.FormerTopicIds.Contains(TopicId);
+        var reached = isRestored ? this : FindFormer(source, table);
+        return With(isRestored ? [] : [new(-1, -1, -1, GapCause.TopicReplaced, nowMs)], nowMs) with
         {
             TopicId = source.TopicId,
             FormerTopicIds = [.. FormerTopicIds.Append(TopicId).TakeLast(HistoryCountMax)],
-            Offsets = [],
-            LeaderEpochs = [],
+            Offsets = reached?.Offsets ?? [],
+            LeaderEpochs = reached?.LeaderEpochs ?? [],
         };
+    }
+
+    /// <summary>Has the change that moves a table on to another topic id remember how far it came under this one,
+    /// since that topic may be restored later.</summary>
+    public TableChange KeepIn(TableChange change, TableProgress next)
+    {
+        change = change.WithProperties(new Dictionary<string, string> { [FormerKeyPrefix + TopicId] = ToJson() });
+        List<string> forgotten = [.. FormerTopicIds.Except(next.FormerTopicIds).Select(id => FormerKeyPrefix + id)];
+        return forgotten.Count > 0 ? change.WithoutProperties(forgotten) : change;
     }
 
     public TableProgress With(IReadOnlyList<TableGap> gaps, long nowMs) => this with
@@ -123,4 +143,13 @@ public sealed record TableProgress(string ClusterId, string Topic, string TopicI
             throw new InvalidDataException($"the table's {Key} is damaged: {e.Message}", e);
         }
     }
+
+    /// <summary>How far the table came in the source before another topic had its name; null if it has none of it.
+    /// </summary>
+    private TableProgress? FindFormer(TableProgress source, TableMetadata table) =>
+        source.FormerTopicIds.LastOrDefault(FormerTopicIds.Contains) is not { } id ? null
+        : table.Properties.TryGetValue(FormerKeyPrefix + id, out var text) ? Parse(text)
+        : throw new InvalidDataException(
+            $"topic {Topic} was restored, but the table does not say which of its records it has: create another "
+            + "table of the topic");
 }

@@ -145,6 +145,7 @@ internal sealed class TableWriter : IAsyncDisposable
         var source = new TableProgress(cluster.ClusterId ?? "", topic.Name, UuidText.Format(topic.Id))
         {
             Offsets = await LogStartsAsync(topic, stopping),
+            FormerTopicIds = [.. topic.FormerIds.Select(UuidText.Format)],
         };
         _start = _start is { } earlier && earlier.TopicId == source.TopicId ? earlier : source;
         var tables = await TablePair.OpenAsync(_context, _start, stopping);

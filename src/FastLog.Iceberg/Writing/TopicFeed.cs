@@ -401,7 +401,7 @@ internal sealed class TopicFeed(
         if (id != _topicId)
         {
             throw new KafkaException(
-                ErrorCode.UnknownTopicId, $"topic {context.Definition.Topic} was deleted and created again");
+                ErrorCode.UnknownTopicId, $"topic {context.Definition.Topic} was restored or created again");
         }
     }
 }

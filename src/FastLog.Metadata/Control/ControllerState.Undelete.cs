@@ -64,6 +64,7 @@ public sealed partial class ControllerState
             topic.Overrides)
         {
             Remote = topic.Remote,
+            Mirror = topic.Mirror,
         };
         var epochs = heir.Partitions.ToArray().Select(partition => partition.LeaderEpoch);
         return new(

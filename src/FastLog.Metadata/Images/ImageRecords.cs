@@ -42,13 +42,14 @@ public static class ImageRecords
         return records;
     }
 
-    /// <summary>The records that make one topic with its configs and its remote segments.</summary>
+    /// <summary>The records that make one topic with its configs, remote segments and mirror's switch.</summary>
     internal static List<MetadataRecord> Of(TopicImage topic)
     {
         List<MetadataRecord> records = [];
         AddTopic(records, topic);
         Add(records, Configs(null, new ConfigResource(ConfigResourceType.Topic, topic.Name), topic.Overrides));
         Add(records, RemoteRecords.Of(topic));
+        Add(records, MirrorRecords.Of(topic));
         return records;
     }
 

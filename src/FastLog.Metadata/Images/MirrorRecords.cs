@@ -20,15 +20,16 @@ internal static class MirrorRecords
             }
         }
 
-        foreach (var topic in image.Topics.Where(topic => topic.Mirror is not null))
+        foreach (var record in image.Topics.SelectMany(Of))
         {
-            yield return Of(topic.Id, topic.Mirror!);
-            foreach (var (index, partition) in topic.Mirror!.Recorded)
-            {
-                yield return Of(topic.Id, index, partition);
-            }
+            yield return record;
         }
     }
+
+    /// <summary>Where a topic is copied from, or was; nothing for most topics.</summary>
+    public static IEnumerable<IMetadataRecord> Of(TopicImage topic) => topic.Mirror is { } mirror
+        ? [Of(topic.Id, mirror), .. mirror.Recorded.Select(partition => Of(topic.Id, partition.Key, partition.Value))]
+        : [];
 
     public static MirrorRecord Of(MirrorImage mirror) => new()
     {

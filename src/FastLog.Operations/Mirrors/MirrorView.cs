@@ -43,7 +43,7 @@ public sealed record MirrorView(MirrorDescription Mirror, IReadOnlyDictionary<st
 
     /// <summary>Whether the source still has the topic that was copied, as far as its id tells.</summary>
     public bool HasSource(MirroredTopic topic) => SourceTopics.TryGetValue(topic.Name, out var there)
-        && (there.Id == topic.SourceTopicId || there.Id == Guid.Empty || topic.SourceTopicId == Guid.Empty);
+        && (there.HasOrHadId(topic.SourceTopicId) || there.Id == Guid.Empty || topic.SourceTopicId == Guid.Empty);
 
     internal bool Concerns(string topic) => Names.Count == 0 || Names.Contains(topic);
 

@@ -38,7 +38,7 @@ internal static class TopicRules
         return [.. ofCopies, .. ofMissing, .. view.Copies.Notices];
 
         bool IsRecreated(TopicMetadata topic) => Guid.TryParse(ids.GetValueOrDefault(topic.Name), out var id)
-            && id != topic.Id && id != Guid.Empty && topic.Id != Guid.Empty;
+            && !topic.HasOrHadId(id) && id != Guid.Empty && topic.Id != Guid.Empty;
     }
 
     /// <summary>How the configs of a copy differ from those that it is to have.</summary>
@@ -245,7 +245,7 @@ internal static class TopicRules
     /// <summary>Where the partitions of a topic were switched from the other side; null if they were not.</summary>
     private static long[]? SwitchOffsets(TopicSide copy, TopicSide source, int count) =>
         copy.Mirrored is { State: MirrorState.Switched } topic
-        && (topic.SourceClusterId, topic.SourceTopicId) == (source.ClusterId, source.Topic.Id)
+        && topic.SourceClusterId == source.ClusterId && source.Topic.HasOrHadId(topic.SourceTopicId)
             ? [.. Enumerable.Range(0, count).Select(at => topic.Partitions.ElementAtOrDefault(at)?.SwitchOffset ?? 0)]
             : null;
 }

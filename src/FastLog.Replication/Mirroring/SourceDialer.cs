@@ -132,6 +132,7 @@ internal sealed class SourceDialer(
             {
                 Topics = [.. topics.Select(name => new MetadataRequest.MetadataRequestTopic { Name = name })],
                 AllowAutoTopicCreation = false,
+                IncludeFormerIds = true,
             };
             var listing = await connection.RequestAsync(request, cancellation).ConfigureAwait(false);
             return mirror.SourceClusterId.Length == 0 || listing.ClusterId == mirror.SourceClusterId

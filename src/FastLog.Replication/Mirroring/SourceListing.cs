@@ -34,7 +34,7 @@ internal sealed class SourceListing
             var others = topic.ErrorCode == ErrorCode.None ? SourcePlace.Unknown("The source has no such partition.")
                 : nowMs - missingSinceMs >= DeletedAfterMs ? SourcePlace.Lost(MirrorAdvice.Deleted)
                 : SourcePlace.Unknown($"The source cluster returned the error {topic.ErrorCode.Name()} for the topic.");
-            var listed = _topics[topic.Name!] = new(topic.TopicId, [], others, missingSinceMs);
+            var listed = _topics[topic.Name!] = new(topic.TopicId, [.. topic.FormerIds], [], others, missingSinceMs);
             foreach (var one in topic.Partitions)
             {
                 listed.Places[one.PartitionIndex] = one.LeaderId < 0
@@ -48,12 +48,14 @@ internal sealed class SourceListing
     public SourceListing(SourceListing before, SourcePlace failure) =>
         (_topics, _unlisted) = (failure.IsLost ? [] : before._topics, failure);
 
-    /// <summary>Where a partition is, if its topic has the expected id or either id is not known.</summary>
+    /// <summary>Where a partition is, if its topic has or had the expected id, or either id is not known.</summary>
     public SourcePlace Find(string name, Guid expectedId, int index) =>
         !_topics.TryGetValue(name, out var topic) ? _unlisted
         : topic.Id != expectedId && topic.Id != Guid.Empty && expectedId != Guid.Empty
+            && !topic.FormerIds.Contains(expectedId)
             ? SourcePlace.Lost(MirrorAdvice.Recreated)
         : topic.Places.GetValueOrDefault(index, topic.Others);
 
-    private sealed record Topic(Guid Id, Dictionary<int, SourcePlace> Places, SourcePlace Others, long? MissingSinceMs);
+    private sealed record Topic(
+        Guid Id, Guid[] FormerIds, Dictionary<int, SourcePlace> Places, SourcePlace Others, long? MissingSinceMs);
 }

@@ -158,6 +158,56 @@ public sealed class TableAppenderTests : IDisposable
         Assert.Equal(["first", "second"], (await _lake.RowsAsync()).Select(row => $"{row["kafka_topic_id"]}").Order());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_restored_topic_goes_on_where_the_table_left_it(bool hasOtherBetween)
+    {
+        var old = await _lake.OpenAsync();
+        await CommitAsync(old, new TestRecord(0, []), new TestRecord(1, []));
+        if (hasOtherBetween)
+        {
+            var other = await _lake.OpenAsync(source: TestLake.Source with { TopicId = "other" });
+            await CommitAsync(other, new TestRecord(0, []));
+        }
+
+        // The table never saw the topic between its two restores.
+        var restored = await _lake.OpenAsync(
+            source: TestLake.Source with { TopicId = "third", FormerTopicIds = ["first", "second"] });
+
+        Assert.Equal(2, restored.Advance.PositionOf(0).Offset);
+        Assert.Equal(hasOtherBetween ? 2 : 0, restored.Tables.Progress.Gaps.Count);
+        await Assert.ThrowsAsync<InvalidDataException>(() => CommitAsync(old, new TestRecord(2, [])));
+        await Assert.ThrowsAsync<InvalidDataException>(() => _lake.OpenAsync());
+    }
+
+    [Fact]
+    public async Task A_table_that_has_left_a_topic_without_keeping_its_offsets_refuses_its_restore()
+    {
+        // As release 0.9.0 stored it after a topic was created again.
+        await _lake.OpenAsync(source: TestLake.Source with { TopicId = "other", FormerTopicIds = ["first"] });
+
+        var refusal = await Assert.ThrowsAsync<InvalidDataException>(
+            () => _lake.OpenAsync(source: TestLake.Source with { TopicId = "second", FormerTopicIds = ["first"] }));
+
+        Assert.Contains("was restored", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_table_keeps_the_offsets_of_only_its_last_topics()
+    {
+        var appender = await _lake.OpenAsync();
+        for (var count = 0; count < 18; count++)
+        {
+            appender = await _lake.OpenAsync(source: TestLake.Source with { TopicId = $"{count}" });
+        }
+
+        Assert.Equal(
+            appender.Tables.Progress.FormerTopicIds.Select(id => $"fastlog.progress.{id}").Order(),
+            appender.Tables.Main.Properties.Keys
+                .Where(key => key.StartsWith("fastlog.progress.", StringComparison.Ordinal)).Order());
+    }
+
     [Fact]
     public async Task A_table_refuses_another_cluster_topic_or_kind_of_values()
     {

@@ -35,8 +35,11 @@ public sealed class TableWorkerTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        // More than writers ask for at first.
-        var options = new EmbeddedBrokerOptions { Properties = { ["group.min.session.timeout.ms"] = "7000" } };
+        // The session is longer than writers ask for at first.
+        var options = new EmbeddedBrokerOptions
+        {
+            Properties = { ["group.min.session.timeout.ms"] = "7000", ["delete.topic.retention.ms"] = "3600000" },
+        };
         _broker = await EmbeddedBroker.StartAsync(options, Token);
         await _broker.CreateTopicAsync(new EmbeddedTopic(Topic, 2), Token);
         _client = new ProducerOptions { BootstrapServers = _broker.BootstrapServers, MetadataAgeMsMax = 1_000 };
@@ -218,6 +221,21 @@ public sealed class TableWorkerTests : IAsyncLifetime
         var after = await ReportAsync(report => report is { Rows: 3, State: TableState.Running });
         Assert.Equal(GapCause.TopicReplaced, Assert.Single(after.Gaps).Cause);
         Assert.Equal([(0, 0L), (0, 0L), (0, 1L)], await _lake.PlacesAsync());
+    }
+
+    [Fact]
+    public async Task A_table_gets_each_record_of_a_restored_topic_once()
+    {
+        Start("a");
+        await ProduceAsync(2);
+        await ReportAsync(report => report.Rows == 2);
+
+        await _admin.DeleteTopicAsync(Topic, Token);
+        await _admin.UndeleteTopicAsync((await _admin.ListDeletedTopicsAsync(Token))[0], cancellationToken: Token);
+        await ProduceAsync(1);
+
+        Assert.Empty((await ReportAsync(report => report is { Rows: >= 3, State: TableState.Running })).Gaps);
+        Assert.Equal([(0, 0L), (0, 1L), (0, 2L)], await _lake.PlacesAsync());
     }
 
     [Fact]
