@@ -10,7 +10,7 @@ echo "$CLIENT_PROPERTIES" >"$FASTLOG_COMMAND_CONFIG"
 
 for id; do
   plan=$(fastlog cluster drain "$id" 2>&1) || true
-  if [[ $plan != *"no partition has to move"* && $plan != *"there is no broker $id:"* ]]; then
+  if [[ $plan != *"no partition has to move"* && $plan != *"there is no broker $id;"* ]]; then
     echo "$plan"
     echo "broker $id is not known to be empty: run 'fastlog cluster drain $id --execute', then upgrade again"
     exit 1
