@@ -12,8 +12,6 @@ internal static class AccessEntries
         ApiException.Require(mistake is null, mistake!);
     }
 
-    public static void CheckName(string field, string name) =>
-        ApiException.Require(IsTrimmed(name), $"The {field} '{name}' begins or ends with a space. Remove it.");
-
-    private static bool IsTrimmed(string text) => text.AsSpan().Trim().Length == text.Length;
+    public static void CheckName(string name) =>
+        ApiException.Require(name == name.Trim(), $"The name '{name}' begins or ends with a space. Remove it.");
 }

@@ -73,7 +73,7 @@ internal static class SecurityApi
     /// <summary>Creates a user who does not exist yet, for both mechanisms of SCRAM.</summary>
     public static async Task<NoContent> AddUserAsync(Session session, Credentials login)
     {
-        AccessEntries.CheckName("name", login.User);
+        AccessEntries.CheckName(login.User);
         return (await session.Admin.DescribeUsersAsync(session.Ended)).Any(known => known.Name == login.User)
             ? throw new ApiException(
                 StatusCodes.Status409Conflict, $"User {login.User} exists already. Use Set password to change it.")
@@ -117,10 +117,9 @@ internal static class SecurityApi
             throw new FormatException(fault);
         }
 
-        // A quota that is there already can still be removed.
-        foreach (var (type, name) in quota.Entity.Where(_ => quota.Value is not null))
+        if (quota.Value is not null)
         {
-            AccessEntries.CheckName(type, name ?? "");
+            await QuotaMistakes.CheckAsync(session.Admin, entity, session.Ended);
         }
 
         await session.Admin.AlterClientQuotasAsync(

@@ -40,7 +40,8 @@ public sealed class MistakeTests(RunningConsole console) : IClassFixture<Running
     [InlineData("User:carol", "laptop", "orders", "Literal", "matches no client")]
     [InlineData("User:carol", "*", "ord*", "Literal", "choose the pattern Prefixed")]
     [InlineData("User:carol", "*", "*", "Prefixed", "only with the pattern Literal")]
-    [InlineData("User:CN=carol, O=shop", "10.0.0.0/8", "*", "Literal", "SECURITY_DISABLED")]
+    [InlineData("User:CN=carol, O=shop", "*", "orders", "Literal", "User:CN=carol,O=shop")]
+    [InlineData("User:CN=carol,O=shop", "10.0.0.0/8", "*", "Literal", "SECURITY_DISABLED")]
     public async Task An_ACL_reaches_the_broker_only_if_it_can_match(
         string principal, string host, string topic, string pattern, string reason)
     {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using FastLog.Operations;
 
 namespace FastLog.Server.Commands.Quotas;
 
@@ -75,6 +76,11 @@ internal static class QuotaCommand
         {
             var (entity, changes, isDryRun) = (target.From(parsed), changesIn(parsed), parsed.GetValue(dryRun));
             await using var admin = ClientCommand.Connect(parsed);
+            if (changes.Values.Any(limit => limit is not null))
+            {
+                await QuotaMistakes.CheckAsync(admin, entity, cancellationToken).ConfigureAwait(false);
+            }
+
             await admin.AlterClientQuotasAsync(entity, changes, isDryRun, cancellationToken).ConfigureAwait(false);
             QuotaOutput.Changed(entity, changes, isDryRun);
         });
