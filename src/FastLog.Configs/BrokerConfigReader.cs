@@ -179,15 +179,7 @@ internal sealed partial class BrokerConfigReader
                 Int("auto.balance.disk.percent.max"),
                 Long("auto.balance.throttle.bytes.per.second"),
                 (IReadOnlyList<string>)Read("auto.balance.excluded.topics")),
-            TopicPolicy = new TopicPolicy(
-                Int(TopicPolicy.ReplicasKey),
-                Int(TopicPolicy.InSyncKey),
-                Int(TopicPolicy.PartitionsKey),
-                Long(TopicPolicy.ShortestKey),
-                Long(TopicPolicy.LongestKey),
-                Long(TopicPolicy.BytesKey),
-                (string)Read(TopicPolicy.NameKey),
-                (string)Read(TopicPolicy.ExemptKey)).Checked(),
+            TopicPolicy = TopicPolicy.Of(_values),
             Transactions = new TransactionConfig
             {
                 TimeoutMsMax = Int("transaction.max.timeout.ms"),

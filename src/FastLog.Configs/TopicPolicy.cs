@@ -36,6 +36,27 @@ public sealed record TopicPolicy(
     /// <summary>Whether any rule is about a topic's configs.</summary>
     public bool LimitsConfigs => InSyncMin > 1 || RetentionMsMin > 0 || RetentionMsMax >= 0 || RetentionBytesMax >= 0;
 
+    /// <summary>The rules among a broker's configs.</summary>
+    /// <exception cref="ConfigException">A pattern cannot be used, or no topic could keep both bounds of retention.
+    /// </exception>
+    public static TopicPolicy Of(BrokerConfigValues values)
+    {
+        var rules = new TopicPolicy(
+            (int)(long)Read(ReplicasKey),
+            (int)(long)Read(InSyncKey),
+            (int)(long)Read(PartitionsKey),
+            (long)Read(ShortestKey),
+            (long)Read(LongestKey),
+            (long)Read(BytesKey),
+            (string)Read(NameKey),
+            (string)Read(ExemptKey));
+        return rules.RetentionMsMax >= 0 && rules.RetentionMsMin > rules.RetentionMsMax
+            ? throw ConfigException.About(ShortestKey, $"must not be greater than {LongestKey}")
+            : rules;
+
+        object Read(string key) => BrokerConfigDefinitions.Catalog[key].Parse(values.Get(key).Value!);
+    }
+
     /// <summary>The key of the rule that a refusal names; null for another refusal.</summary>
     public static string? FindKeyIn(string message) =>
         Array.Find(RuleKeys.All, key => message.Contains($" {key.Name}=", StringComparison.Ordinal))?.Name;
@@ -78,11 +99,6 @@ public sealed record TopicPolicy(
 
         static string Show(long? value) => value < 0 ? "unlimited" : Invariant($"{value}");
     }
-
-    /// <exception cref="ConfigException">No topic could keep both bounds of retention.</exception>
-    internal TopicPolicy Checked() => RetentionMsMax >= 0 && RetentionMsMin > RetentionMsMax
-        ? throw ConfigException.About(ShortestKey, $"must not be greater than {LongestKey}")
-        : this;
 
     // Retention means nothing to a topic that is only compacted. One with an empty cleanup.policy keeps everything.
     private static (long? Ms, long? Bytes) RetentionOf(TopicSettings? topic) => topic switch

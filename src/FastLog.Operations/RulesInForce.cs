@@ -6,8 +6,6 @@ namespace FastLog.Operations;
 /// <summary>Reads the rules for topics.</summary>
 public static class RulesInForce
 {
-    private const string Prefix = "topic.rules.";
-
     /// <summary>All rules, also those that are not set. Kafka and earlier releases enforce none.</summary>
     /// <exception cref="KafkaException">No broker answers, or the user may not describe the cluster's configs.
     /// </exception>
@@ -24,10 +22,5 @@ public static class RulesInForce
         return [.. configs.Where(one => IsRule(one.Name) && !one.IsSensitive)];
     }
 
-    internal static bool IsRule(string key) => key.StartsWith(Prefix, StringComparison.Ordinal);
-
-    /// <summary>Whether a config of a broker is a rule for retention that somebody has set.</summary>
-    internal static bool LimitsRetention(ConfigEntry config) => IsRule(config.Name)
-        && config.Name.Contains(".retention.", StringComparison.Ordinal)
-        && config is { IsSensitive: false, Source: not ConfigSource.Default };
+    private static bool IsRule(string key) => key.StartsWith(Configs.TopicPolicy.Prefix, StringComparison.Ordinal);
 }

@@ -12,7 +12,8 @@ public sealed partial class AdminClient
     public async Task<IReadOnlyList<ConfigEntry>> DescribeConfigsAsync(
         ConfigResourceType type, string name, CancellationToken cancellationToken = default)
     {
-        DescribeConfigsRequest request = new() { IncludeDocumentation = type == ConfigResourceType.Broker };
+        DescribeConfigsRequest request = new();
+        request.IncludeDocumentation = request.IncludeSynonyms = type == ConfigResourceType.Broker;
         DescribeConfigsRequest.DescribeConfigsResource resource = request.Resources.Add();
         resource.ResourceType = (sbyte)type;
         resource.ResourceName = name;
@@ -67,6 +68,9 @@ public sealed partial class AdminClient
         {
             Documentation = config.Documentation,
             Type = (ConfigValueType)config.ConfigType,
+            StaticValue = config.Synonyms
+                .FirstOrDefault(one => one.Name == config.Name && one.Source == (sbyte)ConfigSource.StaticBroker)
+                ?.Value,
         };
 
     /// <summary>Only a broker itself knows what it was started with; of topics every broker knows all.</summary>

@@ -89,6 +89,9 @@ public sealed record ConfigEntry(string Name, string? Value, ConfigSource Source
     public string? Documentation { get; init; }
 
     internal ConfigValueType Type { get; init; }
+
+    /// <summary>For a broker's config: its value in the properties file, even if a dynamic one overrides it.</summary>
+    internal string? StaticValue { get; init; }
 }
 
 /// <summary>The types of configs that are compared in their own way; the numbers are Kafka's.</summary>

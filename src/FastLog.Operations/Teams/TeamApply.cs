@@ -7,11 +7,19 @@ namespace FastLog.Operations.Teams;
 /// <summary>How a cluster differs from a file, and what was done about it.</summary>
 /// <param name="Changes">What would be changed. With 'executed', what was changed.</param>
 /// <param name="Kept">What the file lacks, and pruning would remove.</param>
+/// <param name="Left">What pruning leaves of the file's users, because it is outside the file's resources.</param>
+/// <param name="Warnings">Where the run may do less than the file's writer expects.</param>
 /// <param name="Problems">Why the file cannot be applied. With 'executed', why that stopped partway.</param>
 /// <param name="Executed">Whether changes were sent.</param>
 public sealed record TeamApply(
-    IReadOnlyList<TeamChange> Changes, IReadOnlyList<TeamChange> Kept, IReadOnlyList<string> Problems, bool Executed)
+    IReadOnlyList<TeamChange> Changes,
+    IReadOnlyList<TeamChange> Kept,
+    IReadOnlyList<TeamChange> Left,
+    IReadOnlyList<string> Warnings,
+    IReadOnlyList<string> Problems,
+    bool Executed)
 {
+    private const int HostRangesLevel = 32;
     private const int LooksMax = 50;
     private const int LookPauseMs = 100;
 
@@ -43,7 +51,7 @@ public sealed record TeamApply(
 
         if (!execute || plan.Problems.Count > 0 || changes.Count == 0)
         {
-            return new(changes, plan.Kept, plan.Problems, Executed: false);
+            return new(changes, plan.Kept, plan.Left, plan.Warnings, plan.Problems, Executed: false);
         }
 
         changes.Clear();
@@ -62,7 +70,7 @@ public sealed record TeamApply(
             plan.Problems.Add(e is KafkaException ? e.Message : "the run was interrupted");
         }
 
-        return new(changes, plan.Kept, plan.Problems, Executed: true);
+        return new(changes, plan.Kept, plan.Left, plan.Warnings, plan.Problems, Executed: true);
     }
 
     private static async Task<TeamPlan> PlanAsync(
@@ -71,7 +79,7 @@ public sealed record TeamApply(
         // Only what the file speaks of is read, so that a team needs no rights beyond that.
         var survey = new TeamSurvey(admin, cancellationToken);
         var topics = file.Topics.ToDictionary(topic => topic.Name);
-        var readsQuotas = file.Quotas.Count > 0 || (pruning.Quotas && file.Principals.Count > 0);
+        var readsQuotas = file.Quotas.Count > 0 || (pruning.Quotas && file.Claims.Count > 0);
         var present = new TeamFile
         {
             Topics = await survey
@@ -82,7 +90,7 @@ public sealed record TeamApply(
             ConfigsInForce =
                 file.BrokerConfigs is null ? [] : await survey.ReadConfigsInForceAsync().ConfigureAwait(false),
             ConfigTypes = survey.ConfigTypes,
-            Acls = file.Principals.Count > 0 ? await survey.ReadAclsAsync().ConfigureAwait(false) : [],
+            Acls = file.Claims.Count > 0 ? await survey.ReadAclsAsync().ConfigureAwait(false) : [],
             Quotas = readsQuotas ? await survey.ReadQuotasAsync().ConfigureAwait(false) : [],
         };
         var secrets = present.ConfigsInForce.Where(config => config.IsSensitive).Select(config => config.Name)
@@ -95,6 +103,14 @@ public sealed record TeamApply(
         if (survey.LacksAuthorizer && file.Acls.Count > 0)
         {
             problems.Add("the file has ACLs, but the cluster has no authorizer: set authorizer.class.name");
+        }
+
+        // CreateAcls cannot be asked to validate.
+        if (file.Acls.Except(present.Acls).Any(acl => HostRange.IsMeant(acl.Host))
+            && (await admin.DescribeFeaturesAsync(cancellationToken).ConfigureAwait(false)).Features
+                .Any(feature => feature is { Name: "metadata.version", FinalizedLevel: < HostRangesLevel }))
+        {
+            problems.Add($"a range of hosts needs metadata.version {HostRangesLevel}: give single addresses");
         }
 
         // What could not be read would look as if it were missing, so nothing is compared then.

@@ -39,12 +39,12 @@ public sealed record TeamFile
 
     internal IReadOnlyList<AclBinding> Acls { get; init; } = [];
 
-    /// <summary>All that a file's ACLs name, also with an empty list of operations.</summary>
-    internal IReadOnlyList<string> Principals { get; init; } = [];
+    /// <summary>Whom and what a file's ACLs name, also with an empty list of operations.</summary>
+    internal IReadOnlyList<AclClaim> Claims { get; init; } = [];
 
     internal IReadOnlyList<ClientQuota> Quotas { get; init; } = [];
 
-    /// <summary>Reads YAML, of which JSON is a part.</summary>
+    /// <summary>Reads YAML, of which JSON is a part. Several documents count as one file.</summary>
     /// <exception cref="FormatException">The message has the line of the mistake.</exception>
     public static TeamFile Parse(string text) => TeamFileReader.Read(YamlValue.Parse(text));
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using FastLog.Client;
+using FastLog.Configs;
 using FastLog.Security;
 using FastLog.Security.Authorization;
 using FastLog.Security.Properties;
@@ -7,30 +8,37 @@ using FastLog.Security.Quotas;
 
 namespace FastLog.Operations.Teams;
 
-/// <summary>Turns a document into a <see cref="TeamFile"/>, and refuses whatever it would have to guess at.</summary>
+/// <summary>Turns documents into a <see cref="TeamFile"/>, and refuses whatever it would have to guess at.</summary>
 internal static class TeamFileReader
 {
     // A string of Kafka's protocol has at most 32,767 bytes, and a character takes up to three.
     private const int TextLengthMax = 10_000;
 
-    public static TeamFile Read(YamlValue root)
+    public static TeamFile Read(IReadOnlyList<YamlValue> documents)
     {
-        root.AllowOnly("topics", "brokerConfigs", "acls", "quotas");
-        var acls = root["acls"]?.Items ?? [];
+        foreach (var document in documents)
+        {
+            document.AllowOnly("topics", "brokerConfigs", "acls", "quotas");
+        }
+
+        var ofBrokers = documents.Select(document => document["brokerConfigs"]).OfType<YamlValue>().ToList();
         return new()
         {
-            Topics = ReadUnique(root["topics"], ReadTopic, topic => $"topic {topic.Name}"),
-            BrokerConfigs = root["brokerConfigs"] is { } configs ? ReadConfigs(configs) : null,
-            Acls = [.. acls.SelectMany(ReadAcls).Distinct()],
-            Principals = [.. acls.Select(ReadPrincipal).Distinct()],
-            Quotas = ReadUnique(root["quotas"], ReadQuota, quota => $"the quota of {TeamFile.NameOf(quota.Entity)}"),
+            Topics = ReadUnique(ItemsOf("topics"), ReadTopic, topic => $"topic {topic.Name}"),
+            BrokerConfigs = ofBrokers.Count > 0 ? ReadConfigs(ofBrokers, BrokerConfigDefinitions.Catalog) : null,
+            Acls = [.. ItemsOf("acls").SelectMany(ReadAcls).Distinct()],
+            Claims = [.. ItemsOf("acls").Select(ReadClaim).Distinct()],
+            Quotas = ReadUnique(ItemsOf("quotas"), ReadQuota, quota => $"the quota of {TeamFile.NameOf(quota.Entity)}"),
         };
+
+        IEnumerable<YamlValue> ItemsOf(string field) => documents.SelectMany(document => document[field]?.Items ?? []);
     }
 
-    private static List<T> ReadUnique<T>(YamlValue? list, Func<YamlValue, T> read, Func<T, string> nameOf)
+    private static List<T> ReadUnique<T>(
+        IEnumerable<YamlValue> entries, Func<YamlValue, T> read, Func<T, string> nameOf)
     {
         var (items, names) = (new List<T>(), new HashSet<string>());
-        foreach (var entry in list?.Items ?? [])
+        foreach (var entry in entries)
         {
             items.Add(read(entry));
             if (!names.Add(nameOf(items[^1])))
@@ -52,41 +60,65 @@ internal static class TeamFileReader
                 name,
                 ReadCount(entry["partitions"], int.MaxValue),
                 ReadCount(entry["replicationFactor"], short.MaxValue),
-                ReadConfigs(entry["configs"]));
+                ReadConfigs([entry["configs"]], TopicConfigDefinitions.Catalog));
     }
 
-    private static Dictionary<string, string> ReadConfigs(YamlValue? configs) => (configs?.Fields ?? []).ToDictionary(
-        config => ReadName(config.Key), config => string.Join(',', config.Value.OneOrMany.Select(item => item.Text)));
+    private static Dictionary<string, string> ReadConfigs(IEnumerable<YamlValue?> maps, ConfigCatalog catalog)
+    {
+        var configs = new Dictionary<string, string>();
+        foreach (var (key, value) in maps.SelectMany(map => map?.Fields ?? []))
+        {
+            // The key's type decides, not the quotes: Helm quotes numbers, and a text may be "no" or "1e3".
+            var meant = catalog.Find(key.Text) switch
+            {
+                { Type: ConfigType.Boolean } => value.Boolean switch { true => "true", false => "false", _ => null },
+                { Type: ConfigType.Double } => value.Number?.ToString(CultureInfo.InvariantCulture),
+                { IsNumber: true } => value.WholeNumber?.ToString(CultureInfo.InvariantCulture),
+                _ => null,
+            };
+            if (!configs.TryAdd(ReadName(key), meant ?? string.Join(',', value.OneOrMany.Select(item => item.Text))))
+            {
+                throw key.Fault($"{Quoted.Value(key.Text)} is given twice");
+            }
+        }
+
+        return configs;
+    }
 
     private static List<AclBinding> ReadAcls(YamlValue entry)
     {
+        var (principal, type, pattern, name) = ReadClaim(entry);
+
+        // Brokers store even an empty host, and an export of it must be read back.
+        var acl = new AclBinding(
+            type,
+            name,
+            pattern,
+            principal,
+            entry["host"] is not { } host ? AclBinding.Wildcard : host.Text.Length == 0 ? "" : ReadName(host),
+            AclOperation.All,
+            entry["permission"] is { } given ? ReadChoice(given, AclPermissionType.Deny) : AclPermissionType.Allow);
+        var operations = entry.Require("operations").OneOrMany;
+        return [.. operations.Select(operation => acl with { Operation = ReadChoice(operation, AclOperation.All) })];
+    }
+
+    private static AclClaim ReadClaim(YamlValue entry)
+    {
         entry.AllowOnly("principal", "resource", "name", "pattern", "operations", "host", "permission");
         var principal = ReadPrincipal(entry);
-        var operations = entry.Require("operations").OneOrMany;
-        if (operations.Count == 0)
+        if (entry.Require("operations").OneOrMany.Count == 0 && entry["resource"] is null && entry["name"] is null)
         {
-            return [];
+            return AclClaim.Everywhere(principal);
         }
 
         var type = ReadChoice(entry.Require("resource"), AclResourceType.Topic);
         var name = type == AclResourceType.Cluster && entry["name"] is null
             ? AclBinding.ClusterName
             : ReadName(entry.Require("name"));
-        if (type == AclResourceType.Cluster && name != AclBinding.ClusterName)
-        {
-            throw entry.Require("name").Fault($"the cluster's name is always {AclBinding.ClusterName}");
-        }
-
-        // Brokers store even an empty host, and an export of it must be read back.
-        var acl = new AclBinding(
-            type,
-            name,
-            entry["pattern"] is { } pattern ? ReadChoice(pattern, AclPatternType.Literal) : AclPatternType.Literal,
-            principal,
-            entry["host"] is not { } host ? AclBinding.Wildcard : host.Text.Length == 0 ? "" : ReadName(host),
-            AclOperation.All,
-            entry["permission"] is { } given ? ReadChoice(given, AclPermissionType.Deny) : AclPermissionType.Allow);
-        return [.. operations.Select(operation => acl with { Operation = ReadChoice(operation, AclOperation.All) })];
+        var pattern = entry["pattern"] is { } word ? ReadChoice(word, AclPatternType.Literal) : AclPatternType.Literal;
+        return type == AclResourceType.Cluster && name != AclBinding.ClusterName
+            ? throw entry.Require("name").Fault($"the cluster's name is always {AclBinding.ClusterName}")
+            : new(principal, type, pattern, name);
     }
 
     private static string ReadPrincipal(YamlValue entry)
@@ -106,10 +138,10 @@ internal static class TeamFileReader
                 parts.Add((type, ReadName(name)));
             }
 
-            if (entry[byDefault] is { } flag)
+            if (entry[byDefault] is { } flag
+                && (flag.Boolean ?? throw flag.Fault($"{byDefault} must be true or false")))
             {
-                var isTrue = bool.TryParse(flag.Text, out var value) && value;
-                parts.Add(isTrue ? (type, null) : throw flag.Fault($"{byDefault} must be true, or be left out"));
+                parts.Add((type, null));
             }
         }
 
@@ -121,7 +153,7 @@ internal static class TeamFileReader
         return new(entity, entry.Require("limits").Fields.ToDictionary(limit => limit.Key.Text, ReadLimit));
 
         double ReadLimit((YamlValue Key, YamlValue Value) limit) =>
-            !double.TryParse(limit.Value.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
+            limit.Value.Number is not { } number
                 ? throw limit.Value.Fault($"{Quoted.Value(limit.Value.Text)} is not a number")
             : QuotaKeys.WhyRefused(entity, Quoted.Plain(limit.Key.Text), number) is { } why ? throw limit.Key.Fault(why)
             : number;
@@ -131,10 +163,10 @@ internal static class TeamFileReader
         ? value.Text
         : throw value.Fault($"a name must have 1 to {TextLengthMax} characters");
 
+    // Kafka's word for the brokers' default is -1, and a template leaves the value empty.
     private static int? ReadCount(YamlValue? value, int max) =>
-        value is null ? null
-        : int.TryParse(value.Text, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
-            && count >= 1 && count <= max ? count
+        value is null or { IsNull: true } or { WholeNumber: -1 } ? null
+        : value.WholeNumber is { } count and >= 1 && count <= max ? (int)count
         : throw value.Fault($"{Quoted.Value(value.Text)} is not a whole number from 1 to {max}");
 
     // The members before the first one are for filters. Kafka's tools write TRANSACTIONAL_ID and transactional-id.

@@ -1,6 +1,5 @@
 using System.Globalization;
 using FastLog.Client;
-using FastLog.Security;
 using FastLog.Security.Authorization;
 
 namespace FastLog.Operations.Teams;
@@ -17,57 +16,14 @@ internal sealed class TeamPlan
     private const int AclsAtOnceMax = 1_000;
 
     private readonly TeamFile _wanted;
+    private readonly TeamScope _scope;
     private readonly Pruning _pruning;
     private readonly IReadOnlyDictionary<string, ConfigValueType> _types;
 
     public TeamPlan(TeamFile wanted, TeamFile present, Pruning pruning)
     {
-        (_wanted, _pruning, _types) = (wanted, pruning, present.ConfigTypes);
-        var topics = present.Topics.ToDictionary(topic => topic.Name);
-        foreach (var topic in wanted.Topics)
-        {
-            if (topics.TryGetValue(topic.Name, out var existing))
-            {
-                PlanTopic(topic, existing);
-            }
-            else
-            {
-                PlanNewTopic(topic);
-            }
-        }
-
-        // A topic gets its own retention before the default changes, and loses it only afterwards, so that no record
-        // falls under a default that was not meant for it.
-        var removals = Steps.FindAll(step => step.Changes.Any(change => change.Action == TeamChange.Remove));
-        Steps.RemoveAll(removals.ToHashSet().Contains);
-        var ofBrokers = wanted.BrokerConfigs is { } configs
-            ? CompareConfigs("brokers", "all", configs, present.BrokerConfigs!)
-            : [];
-
-        // New rules come after all changes of topics, which so meet the rules that they were validated with.
-        var lateRules = ofBrokers.FindAll(change => removals.Count > 0 && RulesInForce.IsRule(change.Setting!));
-        AddConfigStep(ConfigResourceType.Broker, "", [.. ofBrokers.Except(lateRules)]);
-
-        // A topic's configs change in one request, so one that gains and loses some has no safe place here.
-        if (Steps.Exists(step => step.Changes.Any(change => change.Kind == "brokers")))
-        {
-            Problems.AddRange(
-                from change in removals.SelectMany(step => step.Changes)
-                where change.Action == TeamChange.Add
-                group change by change.Name into topic
-                select $"topic {topic.Key} would gain and lose configs while the brokers' defaults change: "
-                    + "apply the file without --prune configs first");
-        }
-
-        Steps.AddRange(removals);
-        AddConfigStep(ConfigResourceType.Broker, "", lateRules);
-        if (CannotBeValidated(present.ConfigsInForce))
-        {
-            Problems.Add(
-                "the cluster has rules for retention, and cannot validate the file's defaults together with its "
-                + "topics: change the cleanup policy and retention of the brokers and of the topics in separate runs");
-        }
-
+        (_wanted, _scope, _pruning, _types) = (wanted, new(wanted), pruning, present.ConfigTypes);
+        PlanTopicsAndDefaults(present);
         PlanQuotas(present.Quotas);
 
         // ACLs come last, because they may take away the rights that the other steps need.
@@ -78,6 +34,13 @@ internal sealed class TeamPlan
 
     /// <summary>What pruning would remove, and was not asked to.</summary>
     public List<TeamChange> Kept { get; } = [];
+
+    /// <summary>What pruning was asked for and leaves: it is of a user that the file names, but not the file's.
+    /// </summary>
+    public List<TeamChange> Left { get; } = [];
+
+    /// <summary>Where the run may do less than the file's writer expects.</summary>
+    public List<string> Warnings { get; } = [];
 
     /// <summary>Differences that no request can remove.</summary>
     public List<string> Problems { get; } = [];
@@ -94,6 +57,47 @@ internal sealed class TeamPlan
         $"{acl.Permission} {acl.Operation} on {acl.ResourceType} "
         + (acl.PatternType == AclPatternType.Prefixed ? $"prefix {acl.ResourceName}" : acl.ResourceName)
         + (acl.Host == AclBinding.Wildcard ? "" : $" from {acl.Host}"));
+
+    private void PlanTopicsAndDefaults(TeamFile present)
+    {
+        var ofBrokers = _wanted.BrokerConfigs is { } configs
+            ? CompareConfigs("brokers", "all", configs, present.BrokerConfigs!)
+            : [];
+        var defaults = ofBrokers.Count > 0 ? new DefaultsChange(present, ofBrokers) : null;
+        var topics = present.Topics.ToDictionary(topic => topic.Name);
+        var late = new List<(string Topic, List<TeamChange> Changes)>();
+        foreach (var topic in _wanted.Topics)
+        {
+            if (!topics.TryGetValue(topic.Name, out var existing))
+            {
+                PlanNewTopic(topic);
+                Refuse(defaults?.WhyNot(topic));
+                continue;
+            }
+
+            PlanReplicas(topic, existing);
+            var changes = CompareConfigs("topic", topic.Name, topic.Configs, existing.Configs);
+            if (changes.Count > 0 && defaults?.WhyNot(existing, changes, isFirst: true) is { } reason)
+            {
+                late.Add((topic.Name, changes));
+                Refuse(defaults.WhyNot(existing, changes, isFirst: false) is null ? null : reason);
+            }
+            else
+            {
+                AddConfigStep(ConfigResourceType.Topic, topic.Name, changes);
+            }
+        }
+
+        AddConfigStep(ConfigResourceType.Broker, "", ofBrokers);
+        late.ForEach(one => AddConfigStep(ConfigResourceType.Topic, one.Topic, one.Changes));
+
+        // Brokers compare a new name only with the topics that they have.
+        Problems.AddRange(
+            from name in _wanted.Topics.Select(topic => topic.Name).Except(topics.Keys)
+            group name by name.Replace('.', '_') into alike
+            where alike.Count() > 1
+            select $"the topics {string.Join(" and ", alike)} collide, because . and _ count as the same: rename one");
+    }
 
     private void PlanNewTopic(TeamTopic topic)
     {
@@ -116,7 +120,7 @@ internal sealed class TeamPlan
             (admin, validateOnly, token) => admin.CreateTopicAsync(created, validateOnly, token)));
     }
 
-    private void PlanTopic(TeamTopic topic, TeamTopic existing)
+    private void PlanReplicas(TeamTopic topic, TeamTopic existing)
     {
         if (topic.ReplicationFactor is { } factor && factor != existing.ReplicationFactor)
         {
@@ -140,9 +144,6 @@ internal sealed class TeamPlan
                 [TeamChange.Of("topic", topic.Name, "partitions", $"{existing.Partitions}", $"{count}")],
                 (admin, validateOnly, token) => admin.CreatePartitionsAsync(topic.Name, count, validateOnly, token)));
         }
-
-        AddConfigStep(
-            ConfigResourceType.Topic, topic.Name, CompareConfigs("topic", topic.Name, topic.Configs, existing.Configs));
     }
 
     private List<TeamChange> CompareConfigs(
@@ -151,7 +152,7 @@ internal sealed class TeamPlan
         IReadOnlyDictionary<string, string> wanted,
         IReadOnlyDictionary<string, string> present)
     {
-        // Controllers set min.insync.replicas by themselves, and removing it would make writes less safe.
+        // Brokers of Kafka and 0.9.0 show a default min.insync.replicas as set, and removing it makes writes less safe.
         var extra = present.Where(config => !wanted.ContainsKey(config.Key))
             .Where(config => !IsOfMoves(config.Key) && config.Key != "min.insync.replicas");
         return
@@ -172,35 +173,19 @@ internal sealed class TeamPlan
             admin.IncrementalAlterConfigsAsync(type, name, request, validateOnly, token));
     }
 
-    // Each step is validated alone. While the default policy is to delete, a default retention that passes the rules
-    // suits every topic. Otherwise a topic's policy and the default retention, or the reverse, may fail only together.
-    private bool CannotBeValidated(IReadOnlyList<ConfigEntry> inForce)
-    {
-        const string Policy = "log.cleanup.policy";
-        var changes = Steps.SelectMany(step => step.Changes).ToLookup(change => change.Kind, change => change.Setting);
-        var deletes = inForce.Any(one => one.Name == Policy && one.Value!.Contains("delete", StringComparison.Ordinal));
-        return inForce.Any(RulesInForce.LimitsRetention)
-            && changes["brokers"].Any(
-                key => key == Policy || (!deletes && key is "log.retention.ms" or "log.retention.bytes"))
-            && changes["topic"].Any(key => key is "cleanup.policy" or "retention.ms" or "retention.bytes");
-    }
-
     private void PlanQuotas(IReadOnlyList<ClientQuota> quotas)
     {
         var wanted = _wanted.Quotas.ToDictionary(quota => quota.Entity, quota => quota.Limits);
         var present = quotas.ToDictionary(quota => quota.Entity, quota => quota.Limits);
-        var users = wanted.Keys.Select(entity => entity.User?.Name).OfType<string>()
-            .Select(user => KafkaPrincipal.User(user).ToString()).Concat(_wanted.Principals).ToHashSet();
-        var owned = present.Keys.Where(
-            entity => entity.User?.Name is { } user && users.Contains(KafkaPrincipal.User(user).ToString()));
         var none = new Dictionary<string, double>();
-        foreach (var entity in wanted.Keys.Union(owned))
+        Problems.AddRange(wanted.Keys.Except(present.Keys).Select(QuotaMistakes.Find).OfType<string>());
+        foreach (var entity in wanted.Keys.Union(present.Keys.Where(_scope.Names)))
         {
             var (after, before) = (wanted.GetValueOrDefault(entity, none), present.GetValueOrDefault(entity, none));
             List<TeamChange> changes =
             [
                 .. after.Except(before).Select(limit => Differ(limit.Key)),
-                .. Prune(_pruning.Quotas, before.Keys.Except(after.Keys).Select(Differ)),
+                .. Prune(_pruning.Quotas, before.Keys.Except(after.Keys).Select(Differ), _scope.Owns(entity)),
             ];
             var limits = changes.ToDictionary(change => change.Setting!, change => Find(after, change.Setting!));
             AddStep(
@@ -220,16 +205,21 @@ internal sealed class TeamPlan
 
     private void PlanAcls(IReadOnlyList<AclBinding> present)
     {
-        // User:* is no team's own, so a file has a say only on the resources that it opens to everybody.
-        var principals = _wanted.Principals.Where(principal => principal != AclBinding.Everyone).ToHashSet();
-        var scopes = _wanted.Acls.Select(ScopeOf).ToHashSet();
+        var unlisted = present.Except(_wanted.Acls).Where(_scope.Names).ToLookup(_scope.Owns);
+        Prune(_pruning.Acls, unlisted[false].Select(acl => ChangeOf(TeamChange.Remove, acl)), isOwn: false);
+
+        // Emptying a user's only entry may be meant to revoke all its rights.
+        Warnings.AddRange(
+            unlisted[false].Where(acl => _pruning.Acls && acl.Permission == AclPermissionType.Allow)
+                .Select(acl => acl.Principal)
+                .Except([AclBinding.Everyone, .. _wanted.Acls.Select(acl => acl.Principal)])
+                .Select(user => $"{user} keeps its rights outside the file's resources. To revoke all, give it an "
+                    + "entry with 'operations: []' and no resource"));
 
         // New ACLs come first, so that a client whose ACL is replaced is never without one. Denials are added first
         // and removed last, or the ACLs that they override would count for a moment.
         var added = _wanted.Acls.Except(present).OrderBy(acl => acl.Permission).ToLookup(IsOnCluster);
-        var extra = present.Except(_wanted.Acls)
-            .Where(acl => principals.Contains(acl.Principal) || scopes.Contains(ScopeOf(acl)))
-            .OrderByDescending(acl => acl.Permission).ToLookup(IsOnCluster);
+        var extra = unlisted[true].OrderByDescending(acl => acl.Permission).ToLookup(IsOnCluster);
         Problems.AddRange(added.SelectMany(acls => acls).Select(AclMistakes.Find).OfType<string>().Distinct());
         foreach (var some in added[false].Chunk(AclsAtOnceMax))
         {
@@ -263,16 +253,16 @@ internal sealed class TeamPlan
                 : admin.DeleteAclsTogetherAsync(acls.Select(AclFilter.Exactly), token));
 
         static bool IsOnCluster(AclBinding acl) => acl.ResourceType == AclResourceType.Cluster;
-
-        static (string, AclResourceType, AclPatternType, string) ScopeOf(AclBinding acl) =>
-            (acl.Principal, acl.ResourceType, acl.PatternType, acl.ResourceName);
     }
 
-    private List<TeamChange> Prune(bool isAsked, IEnumerable<TeamChange> removals)
+    private List<TeamChange> Prune(bool isAsked, IEnumerable<TeamChange> removals, bool isOwn = true)
     {
-        Kept.AddRange(isAsked ? [] : removals);
-        return isAsked ? [.. removals] : [];
+        Kept.AddRange(isOwn && !isAsked ? removals : []);
+        Left.AddRange(isAsked && !isOwn ? removals.Select(one => one with { Action = TeamChange.Leave }) : []);
+        return isAsked && isOwn ? [.. removals] : [];
     }
+
+    private void Refuse(string? problem) => Problems.AddRange(problem is null ? [] : [problem]);
 
     private void AddStep(List<TeamChange> changes, Func<AdminClient, bool, CancellationToken, Task> sendAsync)
     {

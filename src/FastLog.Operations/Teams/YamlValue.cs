@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
 using FastLog.Security.Properties;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
@@ -9,7 +11,7 @@ namespace FastLog.Operations.Teams;
 /// "010" keeps its name. It is built from the parser's events because the library's own tree has no bound on aliases,
 /// and a console reads these files inside a broker.
 /// </summary>
-internal sealed class YamlValue
+internal sealed partial class YamlValue
 {
     private const int DepthMax = 16;
     private const int SizeMax = 2_000_000;
@@ -36,30 +38,57 @@ internal sealed class YamlValue
     public IReadOnlyList<(YamlValue Key, YamlValue Value)> Fields =>
         _fields is not null ? _fields.Values : IsNull ? [] : throw Fault("expected fields, such as 'name: value'");
 
-    private bool IsNull => _text is null && _items is null && _fields is null;
+    public bool IsNull => _text is null && _items is null && _fields is null;
+
+    /// <summary>The value as a boolean of YAML 1.1, which Ansible and Kubernetes read; null if it is none.</summary>
+    public bool? Boolean => _text?.ToUpperInvariant() switch
+    {
+        "TRUE" or "YES" or "Y" or "ON" => true,
+        "FALSE" or "NO" or "N" or "OFF" => false,
+        _ => null,
+    };
+
+    /// <summary>The value as a number, such as 604_800_000, 0x400 or Helm's 6.048e+08; null if it is none.</summary>
+    public double? Number =>
+        double.TryParse(Digits, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    /// <summary>The same, exact and without a fraction. 86.000 is none, because its writer may mean 86000.</summary>
+    public long? WholeNumber =>
+        long.TryParse(Digits, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
+        && !Thousands().IsMatch(Text) ? number : null;
+
+    private string? Digits => _text?.Replace("_", "", StringComparison.Ordinal) switch
+    {
+        // Helm keeps numbers as doubles, which rounds the largest long up.
+        "9.223372036854776e+18" => long.MaxValue.ToString(CultureInfo.InvariantCulture),
+        ['0', 'x', .. var hex]
+            when ulong.TryParse(hex, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var number) =>
+            number.ToString(CultureInfo.InvariantCulture),
+        var digits => digits,
+    };
 
     /// <summary>A field; null if it is absent.</summary>
     public YamlValue? this[string name] => _fields?.GetValueOrDefault(name).Value;
 
-    /// <exception cref="FormatException">The text is not one YAML document; the message has the line.</exception>
-    public static YamlValue Parse(string text)
+    /// <summary>The documents of a text that are not empty. Later ones may use the anchors of earlier ones.</summary>
+    /// <exception cref="FormatException">The text is not YAML, or empty; the message has the line.</exception>
+    public static IReadOnlyList<YamlValue> Parse(string text)
     {
         // The parser would take a NUL for the end of the file.
         var parser = new Parser(new StringReader(text.Contains('\0') ? PropertiesFile.RequireText(text, 1) : text));
         try
         {
             parser.Consume<StreamStart>();
-            YamlValue? root = null;
+            var (file, documents) = (new YamlValue(1), new List<YamlValue>());
+            var anchors = new Dictionary<AnchorName, YamlValue>();
             while (parser.TryConsume<DocumentStart>(out _))
             {
-                var document = Read(parser, [], depth: 0);
+                documents.Add(file.Count(Read(parser, anchors, depth: 0)));
                 parser.Consume<DocumentEnd>();
-                root = document.IsNull ? root
-                    : root is null ? document
-                    : throw document.Fault("a second document begins here; join both, or use two files");
             }
 
-            return root ?? throw new FormatException("the file is empty");
+            documents.RemoveAll(document => document.IsNull);
+            return documents.Count > 0 ? documents : throw new FormatException("the file is empty");
         }
         catch (YamlException e)
         {
@@ -78,10 +107,12 @@ internal sealed class YamlValue
 
     public FormatException Fault(string problem) => new($"line {_line}: {problem}");
 
-    /// <summary>Refuses any other field.</summary>
+    /// <summary>Refuses any other field. As in Compose files, those that begin with x- are the writer's own, and a
+    /// place for anchors.</summary>
     public void AllowOnly(params string[] names)
     {
-        if (Fields.Select(one => one.Key).FirstOrDefault(one => !names.Contains(one.Text)) is { } key)
+        var keys = Fields.Select(one => one.Key).Where(one => !one.Text.StartsWith("x-", StringComparison.Ordinal));
+        if (keys.FirstOrDefault(one => !names.Contains(one.Text)) is { } key)
         {
             throw key.Fault($"unknown field {Quoted.Value(key.Text)} (expected {string.Join(", ", names)})");
         }
@@ -99,7 +130,7 @@ internal sealed class YamlValue
         }
 
         var start = parser.Consume<NodeEvent>();
-        if (depth > DepthMax || (!start.Tag.IsEmpty && start.Tag.Value != "tag:yaml.org,2002:str"))
+        if (depth > DepthMax || (!start.Tag.IsEmpty && !PlainTag().IsMatch(start.Tag.Value)))
         {
             throw value.Fault(depth > DepthMax ? "the values are nested too deeply" : "tags are not supported");
         }
@@ -138,12 +169,17 @@ internal sealed class YamlValue
 
         return value;
 
-        YamlValue ReadPart()
-        {
-            var part = Read(parser, anchors, depth + 1);
-            return (value._size += part._size) <= SizeMax ? part : throw value.Fault("the file has too many values");
-        }
+        YamlValue ReadPart() => value.Count(Read(parser, anchors, depth + 1));
     }
+
+    [GeneratedRegex(@"\Atag:yaml\.org,2002:(str|int|float|bool|seq|map)\z")]
+    private static partial Regex PlainTag();
+
+    [GeneratedRegex(@"\A\d{1,3}\.\d{3}\z")]
+    private static partial Regex Thousands();
+
+    private YamlValue Count(YamlValue part) =>
+        (_size += part._size) <= SizeMax ? part : throw Fault("the file has too many values");
 
     // With "<<: *defaults", a mapping takes the fields that it lacks from another one.
     private void Merge()

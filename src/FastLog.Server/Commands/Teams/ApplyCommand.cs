@@ -24,8 +24,9 @@ internal static class ApplyCommand
         };
         var prune = new Option<string[]>("--prune")
         {
-            Description = "Also remove these, where the file lacks them: configs of its topics, and acls and quotas of "
-                + "its users. Separate several with commas. Topics are never removed.",
+            Description = "Also remove these, where the file lacks them: configs of its topics, acls of its users on "
+                + "its resources, and quotas of the users in its quotas. Separate several with commas. Topics are "
+                + "never removed.",
             HelpName = "KINDS",
         };
         var (execute, json) = (Preview.Execute(), ClientCommand.Json());
@@ -58,19 +59,21 @@ internal static class ApplyCommand
             }
 
             CommandOutput.Write(result, parsed.GetValue(json), Write);
-            Notices.Tell(result.Problems.Select(ShownText.Of));
-            return result.Problems.Count == 0 ? 0 : CommandLine.FailedExitCode;
+            Notices.Tell(result.Problems.Concat(result.Warnings).Select(ShownText.Of));
+            return result.Problems.Count > 0 ? CommandLine.FailedExitCode
+                : result.Warnings.Count > 0 ? CommandLine.WarningExitCode
+                : 0;
         });
         return command;
     }
 
     private static void Write(TeamApply result, TextWriter to)
     {
-        if (result.Changes.Count > 0)
+        if (result.Changes.Count + result.Left.Count > 0)
         {
             var table = new TextTable().Text("ACTION").Text("KIND").Text("NAME").Text("SETTING").Text("BEFORE")
                 .Text("AFTER");
-            foreach (var change in result.Changes)
+            foreach (var change in result.Changes.Concat(result.Left))
             {
                 table.Row(change.Action, change.Kind, change.Name, change.Setting, change.Before, change.After);
             }
@@ -81,6 +84,13 @@ internal static class ApplyCommand
         if (result.Changes.Any(change => change is { Setting: "partitions", Before: not null }))
         {
             to.WriteLine("with more partitions, new records of a key may go to another partition than its older ones");
+        }
+
+        if (result.Left.Count > 0)
+        {
+            to.WriteLine(
+                $"left {result.Left.Count} setting(s) of the file's users that may be another team's: "
+                + "'fastlog acl delete' and 'fastlog quota delete' remove them");
         }
 
         if (result.Kept.Count > 0)

@@ -2,6 +2,7 @@ using FastLog.Client;
 using FastLog.Operations;
 using FastLog.Operations.Teams;
 using FastLog.Security.Authorization;
+using FastLog.Security.Quotas;
 using FastLog.Testing.Brokers;
 
 namespace FastLog.Server.Tests.Commands.Acls;
@@ -41,6 +42,75 @@ public sealed class AclMistakesTests
             PatternType = AclPatternType.Prefixed,
             ResourceName = prefix,
         }));
+
+    [Theory]
+    [InlineData("user: carol", "'User:carol'")]
+    [InlineData("spiffe://example/app", "'User:spiffe://example/app'")]
+    [InlineData("User:User:carol", "'User:carol'")]
+    [InlineData("User:app, User:web", "'User:app', 'User:web'")]
+    [InlineData("User:app;User:web", "'User:app', 'User:web'")]
+    [InlineData("User:*@example.com", "no pattern")]
+    [InlineData("User:CN=app, O=Example, ST=Ohio", "'User:CN=app,O=Example,ST=Ohio'")]
+    [InlineData("User:UID=a, DC=example, STREET=x", "'User:UID=a,DC=example,STREET=x'")]
+    [InlineData("User:CN=app, O=\"Example, Inc.\"", @"'User:CN=app,O=Example\, Inc.'")]
+    [InlineData("User:O = Example, CN = app", "'User:CN=app,O=Example'")]
+    [InlineData("User:/O=Example/CN=app", "'User:CN=app,O=Example'")]
+    [InlineData("User:cn=App,o=Example", "'User:CN=App,O=Example'")]
+    [InlineData("User:EMAILADDRESS=a@b,CN=app", "'User:1.2.840.113549.1.9.1=#1603614062,CN=app'")]
+    [InlineData("User:CN=app,O=Example, Inc.", "RFC2253")]
+    public void A_principal_that_no_client_has_is_refused_with_its_spelling(string principal, string advice) =>
+        Assert.Contains(advice, AclMistakes.Find(Sound with { Principal = principal }), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("User:*")]
+    [InlineData("User:Doe, Jane")]
+    [InlineData("User:arn:aws:iam::1:user:carol")]
+    [InlineData(@"User:CN=my app+UID=1,O=Example\, Inc.")]
+    [InlineData("User:CN=*.example.com")]
+    [InlineData("User:cn=app,o=example")]
+    [InlineData("User:1.2.840.113549.1.9.1=#1603614062,CN=app")]
+    public void A_principal_that_a_client_may_have_is_taken(string principal) =>
+        Assert.Null(AclMistakes.Find(Sound with { Principal = principal }));
+
+    [Theory]
+    [InlineData("*", AclOperation.Read, true)]
+    [InlineData("pay-*", AclOperation.Read, false)]
+    [InlineData("pay", AclOperation.All, true)]
+    [InlineData("pay", AclOperation.Write, false)]
+    public void A_group_has_no_pattern_and_only_some_operations(string name, AclOperation operation, bool isTaken) =>
+        Assert.Equal(
+            isTaken,
+            AclMistakes.Find(
+                Sound with { ResourceType = AclResourceType.Group, ResourceName = name, Operation = operation })
+                is null);
+
+    [Theory]
+    [InlineData("user", "User:carol", "Write 'carol'")]
+    [InlineData("user", "CN=app, O=Example", "'CN=app,O=Example'")]
+    [InlineData("user", "*", "--user-default")]
+    [InlineData("client-id", "<default>", "--user-default")]
+    [InlineData("client-id", "import ", "write 'import'")]
+    public async Task A_quota_that_never_matches_is_refused_unless_it_is_stored(string type, string name, string advice)
+    {
+        await using var broker = await SecuredBroker.StartAsync();
+        await using var root = new AdminClient(broker.OptionsOf("root"));
+        Assert.Null(QuotaEntity.TryRead([(type, name)], out var entity));
+        var file = new TeamFile
+        {
+            Quotas = [new(entity, new Dictionary<string, double> { [QuotaKeys.RequestPercentage] = 2 })],
+        };
+
+        Assert.Contains(advice, Assert.Single((await ApplyAsync()).Problems), StringComparison.Ordinal);
+        await Assert.ThrowsAsync<FormatException>(() => QuotaMistakes.CheckAsync(root, entity, Wait.Timeout()));
+
+        await root.AlterClientQuotasAsync(
+            entity, new Dictionary<string, double?> { [QuotaKeys.RequestPercentage] = 1 });
+        Assert.True(await ApplyAsync() is { Executed: true, Problems: [] });
+        await QuotaMistakes.CheckAsync(root, entity, Wait.Timeout());
+
+        Task<TeamApply> ApplyAsync() =>
+            TeamApply.RunAsync(root, TeamFile.Parse(file.ToYaml()), new(), execute: true, Wait.Timeout());
+    }
 
     [Fact]
     public async Task A_file_adds_no_such_ACL_but_keeps_and_prunes_those_that_are_stored()
@@ -90,6 +160,12 @@ public sealed class AclMistakesTests
         Assert.NotEqual(0, exitCode);
         Assert.Contains("matches nobody", errors, StringComparison.Ordinal);
         Assert.Empty(await admin.DescribeAclsAsync(new()));
+
+        (exitCode, _, errors) = await fastlog.RunAsync(
+            $"fastlog quota set request_percentage=1 --user User:carol -b {cluster.BootstrapServers}");
+        Assert.NotEqual(0, exitCode);
+        Assert.Contains("matches no client", errors, StringComparison.Ordinal);
+        Assert.Empty(await admin.DescribeClientQuotasAsync());
 
         await admin.CreateAclsAsync([Sound with { Principal = "user:carol" }]);
         await fastlog.SucceedAsync($"fastlog acl add --allow-principal {rest}");

@@ -1,6 +1,7 @@
 using FastLog.Client;
 using FastLog.Operations.Teams;
 using FastLog.Security.Authorization;
+using FastLog.Testing.Brokers;
 
 namespace FastLog.Server.Tests.Commands.Teams;
 
@@ -41,8 +42,9 @@ public sealed class ApplyTests
         const string Smaller = """
             topics: [{ name: pay.orders, partitions: 3, configs: { cleanup.policy: compact } }]
             acls: [{ principal: bob, resource: topic, name: pay., pattern: prefixed, operations: Read }]
+            quotas: [{ user: bob, limits: {} }]
             """;
-        Assert.True(await ApplyAsync(root, Smaller) is { Changes.Count: 2, Kept.Count: 2, Problems: [] });
+        Assert.True(await ApplyAsync(root, Smaller) is { Changes.Count: 2, Kept.Count: 3, Problems: [] });
         Assert.True(await ApplyAsync(root, Smaller, new(true, true, true)) is { Changes.Count: 3, Problems: [] });
         Assert.Equal(
             """
@@ -76,6 +78,9 @@ public sealed class ApplyTests
         await RefuseAsync(root, "topics: [{name: own}, {name: b, configs: {retention.ms: soon}}]", "retention.ms");
         await RefuseAsync(root, "topics: [{name: own}, {name: secret, partitions: 1}]", "cannot be removed");
         await RefuseAsync(root, "topics: [{name: own}, {name: secret, replicationFactor: 3}]", "topic replicate");
+        await RefuseAsync(root, "topics: [{name: a.b}, {name: a_b}, {name: c}]", "a.b and a_b collide");
+        await RefuseAsync(root, "topics: [{name: a}]\nbrokerConfigs: {log.retention.ms: soon}", "log.retention.ms");
+        await RefuseAsync(root, "topics: [{name: a}]\nbrokerConfigs: {topic.rules.name.pattern: (}", "name.pattern");
         await RefuseAsync(root, "brokerConfigs: {ssl.key.password: x}", "is a secret");
         await RefuseAsync(bob, "topics: [{name: own}, {name: secret}]", "topic secret");
         const string Grant = "topics: [{name: own}]\nacls: [{principal: bob, resource: cluster, operations: All}]";
@@ -143,6 +148,7 @@ public sealed class ApplyTests
 
     [Theory]
     [InlineData("compact", "-1", false)]
+    [InlineData("compact", "900", true)]
     [InlineData("delete", "900", true)]
     public async Task A_default_and_a_topic_that_may_break_a_rule_only_together_are_refused_at_first(
         string policy, string retentionMs, bool isApplied)
@@ -159,6 +165,23 @@ public sealed class ApplyTests
             """);
 
         Assert.Equal((isApplied, isApplied ? 0 : 1), (result.Executed, result.Problems.Count));
+    }
+
+    [Fact]
+    public async Task A_pruned_default_is_judged_by_the_value_of_the_properties_file()
+    {
+        await using var cluster = new BrokerCluster(1, _ => ["log.retention.ms=-1"]);
+        await cluster.InitializeAsync();
+        await using var admin = new AdminClient(new() { BootstrapServers = cluster.BootstrapServers });
+        await ApplyAsync(admin, """
+            topics: [{ name: t, configs: { cleanup.policy: compact } }]
+            brokerConfigs: { log.retention.ms: 9e9 }
+            """);
+
+        var result = await ApplyAsync(admin, "topics: [{ name: t }]\nbrokerConfigs: {}", new(Configs: true));
+
+        Assert.Empty(result.Problems);
+        Assert.Equal(["log.retention.ms", "cleanup.policy"], result.Changes.Select(one => one.Setting));
     }
 
     [Fact]
@@ -179,7 +202,8 @@ public sealed class ApplyTests
         var result = await ApplyAsync(bob, "acls: [{ principal: bob, operations: [] }]", new(Acls: true));
 
         Assert.Empty(result.Problems);
-        Assert.Empty(await root.DescribeAclsAsync(new()));
+        Assert.Equal(AclPermissionType.Deny, Assert.Single(await root.DescribeAclsAsync(new())).Permission);
+        Assert.Equal("Deny Read on Topic t", Assert.Single(result.Left).Setting);
     }
 
     private static Task<TeamApply> ApplyAsync(

@@ -20,7 +20,10 @@ public sealed class TeamFileTests
     [InlineData("topics:\n  name: a", "line 2: expected a list")]
     [InlineData("topics:\n\t- name: a", "line 2: YAML is indented with spaces")]
     [InlineData("topics: [", "line")]
-    [InlineData("topics: []\n---\nacls: []", "line 3: a second document")]
+    [InlineData("topics: [{name: a}]\n---\ntopics: [{name: a}]", "line 3: topic a is given twice")]
+    [InlineData("brokerConfigs: {a: 1}\n---\nbrokerConfigs: {a: 2}", "line 3: 'a' is given twice")]
+    [InlineData("topics: [{name: a, partitions: 1.000}]", "line 1: '1.000' is not a whole number")]
+    [InlineData("acls: [{principal: a, name: t, operations: []}]", "line 1: the field 'resource' is missing")]
     [InlineData("topics: []\n\0acls: []", "line 2: a NUL character")]
     [InlineData("topics: !include other.yaml", "line 1: tags are not supported")]
     [InlineData("topics: &self [*self]", "line 1: the alias '*self' has no anchor")]
@@ -40,10 +43,52 @@ public sealed class TeamFileTests
 
         Assert.Contains("too many", Fault($"a0: &a0 x\n{doubling}"), StringComparison.Ordinal);
         Assert.Contains("too many", Fault($"brokerConfigs: {{a: [&a {longText}{aliases}]}}"), StringComparison.Ordinal);
+        var documents = string.Concat(Enumerable.Repeat("---\nx-a: *a\n", 4_000));
+        Assert.Contains("too many", Fault($"x-a: &a {longText}\n{documents}"), StringComparison.Ordinal);
         Assert.Contains("too deeply", Fault(new string('[', 2_000) + new string(']', 2_000)), StringComparison.Ordinal);
 
         static string Fault(string text) => Assert.Throws<FormatException>(() => TeamFile.Parse(text)).Message;
     }
+
+    [Fact]
+    public void Several_documents_with_anchors_and_defaults_count_as_one_file()
+    {
+        var file = TeamFile.Parse("""
+            ---
+            # A template that made nothing.
+            ---
+            x-usual: &usual { partitions: !!int 7.0, replicationFactor: -1 }
+            topics: [{ <<: *usual, name: first, x-owner: payments }]
+            brokerConfigs: { log.retention.ms: 1e3 }
+            ---
+            topics: [{ <<: *usual, name: second }, { name: third, partitions: ~ }]
+            brokerConfigs: { log.preallocate: On }
+            quotas: [{ defaultUser: yes, defaultClientId: no, limits: { producer_byte_rate: 1_000 } }]
+            """);
+
+        Assert.Equal(
+            ["first 7 ", "second 7 ", "third  "],
+            file.Topics.Select(topic => $"{topic.Name} {topic.Partitions} {topic.ReplicationFactor}"));
+        Assert.Equal(["1000", "true"], file.BrokerConfigs!.Values);
+        Assert.Equal(new(QuotaName.Default), file.Quotas[0].Entity);
+        Assert.Equal(1000, file.Quotas[0].Limits[QuotaKeys.ProducerByteRate]);
+    }
+
+    [Theory]
+    [InlineData("retention.ms", "6.048e+08", "604800000")]
+    [InlineData("retention.ms", "'6.048e+08'", "604800000")]
+    [InlineData("retention.ms", "604_800_000", "604800000")]
+    [InlineData("retention.ms", "9223372036854775806", "9223372036854775806")]
+    [InlineData("retention.ms", "9.223372036854776e+18", "9223372036854775807")]
+    [InlineData("retention.ms", "86.000", "86.000")]
+    [InlineData("retention.ms", "1.5", "1.5")]
+    [InlineData("segment.bytes", "0x100000", "1048576")]
+    [InlineData("min.cleanable.dirty.ratio", ".5", "0.5")]
+    [InlineData("unclean.leader.election.enable", "no", "false")]
+    [InlineData("compression.type", "no", "no")]
+    [InlineData("key.of.a.later.release", "1_0", "1_0")]
+    public void A_config_is_read_by_the_type_of_its_key(string key, string typed, string sent) => Assert.Equal(
+        sent, TeamFile.Parse($"topics: [{{ name: t, configs: {{ {key}: {typed} }} }}]").Topics[0].Configs[key]);
 
     [Fact]
     public void Names_stay_as_typed_and_what_is_written_is_read_back()
@@ -107,55 +152,42 @@ public sealed class TeamFileTests
     }
 
     [Theory]
-    [InlineData(1, true, 1)]
-    [InlineData(1, false, 0)]
-    [InlineData(5, true, 0)]
-    public void A_topic_may_not_gain_and_lose_configs_while_a_default_changes(int defaultMs, bool prunes, int problems)
+    [InlineData("segment.ms: 9", "retention.ms: 5", "log.retention.ms: 1", "t all")]
+    [InlineData("segment.ms: 9", "retention.ms: 5", "log.roll.ms: 1", "all t")]
+    [InlineData("segment.ms: 9", "retention.ms: 5", "log.retention.ms: 1, log.roll.ms: 1", null)]
+    [InlineData("cleanup.policy: compact", "cleanup.policy: delete", "log.retention.ms: -1", "all t")]
+    [InlineData("cleanup.policy: delete", "cleanup.policy: compact", "log.retention.ms: 1", "t all")]
+    public void A_topic_changes_before_or_after_the_defaults_whichever_is_safe(
+        string before, string after, string defaults, string? order)
     {
-        var present = TeamFile.Parse("""
-            topics: [{ name: t, configs: { segment.ms: 9 } }]
-            brokerConfigs: { log.retention.ms: 5 }
-            """);
+        var present = TeamFile.Parse(
+            $"topics: [{{ name: t, configs: {{ {before} }} }}]\nbrokerConfigs: {{ log.retention.ms: 5 }}");
         var wanted = TeamFile.Parse($$"""
-            topics: [{ name: t, configs: { retention.ms: 5 } }]
-            brokerConfigs: { log.retention.ms: {{defaultMs}} }
+            topics: [{ name: t, configs: { {{after}} } }]
+            brokerConfigs: { <<: { log.retention.ms: 5 }, {{defaults}} }
             """);
 
-        Assert.Equal(problems, new TeamPlan(wanted, present, new(Configs: prunes)).Problems.Count);
+        var plan = new TeamPlan(wanted, present, new(Configs: true));
+
+        Assert.Equal(
+            order, plan.Problems.Count > 0 ? null : string.Join(' ', plan.Steps.Select(step => step.Changes[0].Name)));
     }
 
     [Fact]
-    public void Pruning_spares_other_teams_throttles_and_the_minimum_of_replicas()
+    public void Pruning_spares_other_topics_throttles_and_the_minimum_of_replicas()
     {
         var present = TeamFile.Parse("""
             topics:
               - name: a
                 configs: { retention.ms: 1, min.insync.replicas: 2, leader.replication.throttled.replicas: "*" }
               - { name: b, configs: { retention.ms: 1 } }
-            acls:
-              - { principal: a, resource: topic, name: x, operations: Read }
-              - { principal: b, resource: topic, name: a, operations: Read }
-              - { principal: "*", resource: topic, name: a, operations: [Read, Write] }
-              - { principal: "*", resource: topic, name: b, operations: Read }
-            quotas:
-              - { user: a, clientId: c, limits: { request_percentage: 1 } }
-              - { user: b, limits: { request_percentage: 1 } }
-              - { defaultUser: true, limits: { request_percentage: 1 } }
             """);
-        var wanted = TeamFile.Parse("""
-            topics: [{ name: a }]
-            acls: [{ principal: a, operations: [] }, { principal: "*", resource: topic, name: a, operations: Read }]
-            """);
+        var wanted = TeamFile.Parse("topics: [{ name: a }]");
 
         var removals = new TeamPlan(wanted, present, new(true, true, true)).Steps.SelectMany(step => step.Changes);
         var unasked = new TeamPlan(wanted, present, new());
 
-        Assert.Equal(
-            [
-                "remove a retention.ms", "remove user a, client-id c request_percentage",
-                "remove User:a Allow Read on Topic x", "remove User:* Allow Write on Topic a",
-            ],
-            removals.Select(change => $"{change.Action} {change.Name} {change.Setting}"));
+        Assert.Equal([new("remove", "topic", "a", "retention.ms", "1")], removals);
         Assert.Empty(unasked.Steps);
         Assert.Equal(removals, unasked.Kept);
     }

@@ -6,7 +6,14 @@ import { Badge, Card, Heading, Missing, Tabs } from "../parts/layout";
 import { LongTable } from "../parts/tables";
 
 type Change = Record<"action" | "kind" | "name", string> & Record<"setting" | "before" | "after", string | null>;
-type Result = { changes: Change[]; kept: Change[]; problems: string[]; executed: boolean };
+type Result = {
+  changes: Change[];
+  kept: Change[];
+  left: Change[];
+  warnings: string[];
+  problems: string[];
+  executed: boolean;
+};
 type Request = { file: string; prune: Record<"configs" | "acls" | "quotas", boolean> };
 type Exported = { file: string; omissions: string[] };
 
@@ -38,7 +45,7 @@ function Apply() {
         <Form submit="Show difference" run={compare}>
           <Field label="File" name="file" rows={14} placeholder={example} required />
           <Check name="configs" label="Remove configs of its topics that it lacks" />
-          <Check name="acls" label="Remove ACLs of its users that it lacks" />
+          <Check name="acls" label="Remove ACLs of its users on its resources that it lacks" />
           <Check name="quotas" label="Remove quotas of its users that it lacks" />
         </Form>
       </section>
@@ -47,12 +54,15 @@ function Apply() {
   );
 }
 
-const Difference = ({ changes, kept, problems, executed, apply }: Result & { apply: () => Promise<void> }) => (
+type DifferenceProps = Result & { apply: () => Promise<void> };
+
+const Difference = ({ changes, kept, left, warnings, problems, executed, apply }: DifferenceProps) => (
   <>
     <Missing
       title={executed ? "Only a part was applied. Apply the file again." : "The file cannot be applied."}
       reasons={problems}
     />
+    <Missing title="The file does not revoke everything." reasons={warnings} />
     <Card
       title={executed ? `Made ${plural(changes.length, "change")}` : "Difference"}
       tools={
@@ -67,7 +77,7 @@ const Difference = ({ changes, kept, problems, executed, apply }: Result & { app
     >
       <LongTable
         label="changes"
-        rows={changes}
+        rows={[...changes, ...left]}
         empty={problems.length ? "Nothing was changed." : "Nothing to change."}
         columns={[
           ["Action", ({ action }) => <Badge tone={action === "remove" ? "bad" : undefined}>{action}</Badge>],
@@ -79,6 +89,7 @@ const Difference = ({ changes, kept, problems, executed, apply }: Result & { app
         ]}
       />
       {kept.length > 0 && <footer class="muted">Kept: {plural(kept.length, "setting")} that the file lacks.</footer>}
+      {left.length > 0 && <footer class="muted">What is left may belong to another team.</footer>}
     </Card>
   </>
 );
