@@ -1,5 +1,4 @@
 using FastLog.Storage.Tests.Fuzz;
-using FastLog.Storage.Tests.Logs;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage.Tests;
@@ -49,31 +48,7 @@ internal sealed class LogFuzz
         int journalBytes = _random.Next(5) == 0 ? 0 : 1000 + _random.Next(1 << (10 + _random.Next(5)));
         // Rounds overlap only until the journal changes its half.
         journalBytes += overlaps is null ? 0 : seed % 4 == 0 ? 8_000 : 80_000;
-        var (kernel, takenPercent) = (new Random(seed), seed % 7 < 4 ? 0 : seed % 7 < 6 ? 5 : 100);
-        LogDirectoryOptions options = LogStand.Options with
-        {
-            // Only halves of several blocks have room for padding and trailers.
-            CommitJournalBytes = journalBytes * (seed % 3 == 0 ? 1 : 16),
-            SpaceReserveBytes = _random.Next(2) * 16_000,
-            // Sometimes all indexes share one page.
-            IndexCacheBytes = seed % 2 * 100_000,
-            // No gathering, too little memory for all logs, or enough; for all appends or those of busy logs; with
-            // readers that are forgotten at the next append, or hardly ever.
-            AppendBufferBytes = seed / 2 % 4 * 32 * 1024,
-            // No history, or a kernel that takes none of it, some, or all that it is offered.
-            HistoryBytes = seed % 7 < 2 ? 0 : 128 * 1024,
-            HistorySource = new ModelPages(pages => TakeSome(pages, kernel, takenPercent)),
-            BusyAppendsMin = seed / 8 % 2 * 2,
-            UnreadMsMin = seed / 16 % 3 * 300,
-            // Direct writes at any rate, or only while the planner saves bytes.
-            DirectBytesPerSecondMin = seed % 5 < 2 ? int.MaxValue : 0,
-            WritebackStepBytes = 512,
-            SnapshotRule = takesSnapshots ? SnapshotSteps.RuleOf(seed) : LogStand.Options.SnapshotRule,
-            PlannerScale = isPlanned
-                ? new(BlockBytes: 4 << (seed % 4), WindowMs: 400)
-                : LogStand.Options.PlannerScale,
-            DiskLimit = isPlanned ? new(Bytes: 1_000, Requests: 400.0 / (4 << (seed % 4))) : default,
-        };
+        var options = FuzzedOptions.Of(seed, _random, journalBytes, isPlanned, takesSnapshots);
         _stand = new LogStand(seed: seed, config: config, logs: _logs.Length, options: options, logger: _logger);
         // These logs change between direct writes and the page cache all the time. A write that is cut within a batch's
         // last bytes would then often end in the zeros of a direct write, where no start can tell it from damage.
@@ -494,13 +469,5 @@ internal sealed class LogFuzz
         _trail.Enqueue(text);
         if (_trail.Count > 60)
             _trail.Dequeue();
-    }
-
-    private static void TakeSome(Memory<byte> pages, Random kernel, int percent)
-    {
-        for (var at = 0; at < pages.Length; at += IFile.BlockBytes)
-        {
-            pages.Span.Slice(at, kernel.Next(100) < percent ? IFile.BlockBytes : 0).Clear();
-        }
     }
 }
