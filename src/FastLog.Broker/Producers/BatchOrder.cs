@@ -96,10 +96,13 @@ internal sealed class BatchOrder(TimerWheel clock, Func<Rivals> rivals)
                 return null;
             }
 
-            // Producers expect OUT_OF_ORDER_SEQUENCE_NUMBER after a batch that was too large. Where the log would
-            // store this one instead, it gets an error that each producer retries, whether it splits or gives up.
+            // After a batch that was too large, the log refuses a gap if it can see it. Otherwise a producer gets an
+            // error that it retries. In a transaction, librdkafka needs the log's own error to take a new epoch.
             var error = mayLeaveGap ? refused.RefuseBehind(topic, index, header, number) : ErrorCode.None;
-            return !RefusedBatches.IsTooLarge(error) ? error : isUnchecked ? ErrorCode.NotEnoughReplicas : null;
+            return !RefusedBatches.IsTooLarge(error) ? error
+                : !isUnchecked ? null
+                : header.IsTransactional ? ErrorCode.OutOfOrderSequenceNumber
+                : ErrorCode.NotEnoughReplicas;
         }
     }
 }

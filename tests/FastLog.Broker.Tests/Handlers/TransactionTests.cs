@@ -95,6 +95,19 @@ public sealed class TransactionTests(BrokerFixture fixture) : HandlerTests(fixtu
     }
 
     [Fact]
+    public void A_batch_after_a_first_one_that_was_too_large_is_out_of_order()
+    {
+        var topic = NewTopic(1, ("max.message.bytes", "1000"));
+        var producer = NewProducer();
+
+        Assert.Equal(ErrorCode.MessageTooLarge, producer.Produce(Client, topic, new('x', 1000), NewProduce));
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, producer.Produce(Client, topic, "after", NewProduce));
+
+        Assert.Equal(ErrorCode.None, producer.End(isCommit: false, NewEnd));
+        Assert.Equal(ErrorCode.None, producer.Produce(Client, topic, "next", NewProduce));
+    }
+
+    [Fact]
     public void A_new_producer_fences_the_one_before()
     {
         var topic = NewTopic();
