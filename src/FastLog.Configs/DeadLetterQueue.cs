@@ -11,6 +11,9 @@ public sealed record DeadLetterQueue(bool CopiesRecords, string TopicPrefix, boo
     /// <summary>The group's key that names the topic.</summary>
     public const string TopicKey = "errors.deadletterqueue.topic.name";
 
+    /// <summary>The group's key that gives dead letters the key and value of their record.</summary>
+    public const string CopyKey = "errors.deadletterqueue.copy.record.enable";
+
     /// <summary>The topic's key that lets dead letters in.</summary>
     public const string EnableKey = "errors.deadletterqueue.group.enable";
 

@@ -52,7 +52,7 @@ public static class GroupConfig
     {
         var queue = Value(broker, overrides, DeadLetterTopicKey) is ""
             ? new DeadLetterQueue(
-                (bool)Value(broker, overrides, "errors.deadletterqueue.copy.record.enable"),
+                (bool)Value(broker, overrides, DeadLetterQueue.CopyKey),
                 broker.Get(DeadLetterQueue.PrefixKey).Value!.Trim(),
                 JavaText.IsTrue(broker.Get("errors.deadletterqueue.auto.create.topics.enable").Value))
             : null;

@@ -17,7 +17,7 @@ internal static class ConfigAnswers
         ResourceOf(resource.ResourceType, resource.ResourceName),
         [
             .. resource.Configs.Select(config => new ConfigOperation(
-                config.Name, (ConfigOperationKind)config.ConfigOperation, config.Value)),
+                config.Name, (ConfigOperationKind)config.ConfigOperation, config.Value) { SetBy = config.SetBy }),
         ]);
 
     /// <summary>The same for the older request, which replaces all that is set.</summary>
@@ -67,17 +67,35 @@ internal static class ConfigAnswers
         };
 
     /// <summary>The same for a change. Who names a dead letter topic has the broker write to it, so must be allowed to
-    /// write there.</summary>
+    /// write there. Only a node, or a user who can change all ACLs anyway, may name somebody else as its author.
+    /// </summary>
     public static ErrorCode Check(RequestContext context, ConfigAlteration alteration)
     {
         var refusal = Check(context, (sbyte)alteration.Resource.Type, alteration.Resource.Name);
-        return refusal == ErrorCode.None && alteration.Operations.Any(IsForbidden)
-            ? ErrorCode.TopicAuthorizationFailed
-            : refusal;
+        return refusal != ErrorCode.None ? refusal
+            : alteration.Operations.Any(IsForbidden) ? ErrorCode.TopicAuthorizationFailed
+            : alteration.Operations.Any(NamesAuthor) && !context.MayBeNode()
+                && !context.Allows(AclOperation.Alter, AclResourceType.Cluster, AclBinding.ClusterName)
+                ? ErrorCode.ClusterAuthorizationFailed
+            : ErrorCode.None;
+
+        bool NamesAuthor(ConfigOperation set) =>
+            set.SetBy is not null && ConfigAuthor.IsKeptFor(alteration.Resource.Type, set.Name);
 
         bool IsForbidden(ConfigOperation set) =>
             set.Name == GroupConfig.DeadLetterTopicKey && set.Value?.Trim() is { Length: > 0 } topic
             && !context.Allows(AclOperation.Write, AclResourceType.Topic, topic);
+    }
+
+    /// <summary>The change with its sender as the author. Without ACLs it has none: everybody could read everything,
+    /// and the config must go on working when ACLs are switched on.</summary>
+    public static ConfigAlteration Signed(in RequestContext context, ConfigAlteration alteration)
+    {
+        var sender = context.Access is null ? null : ConfigAuthor.Of(context.Principal, context.Requester.Host);
+        return alteration with
+        {
+            Operations = [.. alteration.Operations.Select(one => one with { SetBy = one.SetBy ?? sender })],
+        };
     }
 
     /// <summary>Adds what became of a resource to either response.</summary>

@@ -24,7 +24,7 @@ internal sealed class ControllerConfigsHandler<TRequest, TResponse>(
             var refusal = ConfigAnswers.Check(context, alteration);
             if (refusal == ErrorCode.None)
             {
-                alterations.Add(alteration);
+                alterations.Add(ConfigAnswers.Signed(context, alteration));
             }
             else
             {

@@ -41,6 +41,10 @@ internal sealed class DescribeConfigsHandler(IBrokerView broker, LiveBrokerConfi
             else
             {
                 Add(result, Describe(image, type, name, NamesIn(resource)), request, context.Version);
+                foreach (var entry in result.Configs.Where(one => ConfigAuthor.IsKeptFor(type, one.Name)))
+                {
+                    entry.SetBy = image.ConfigAuthorOf(new(type, name), entry.Name) ?? "";
+                }
             }
         }
 
@@ -68,11 +72,11 @@ internal sealed class DescribeConfigsHandler(IBrokerView broker, LiveBrokerConfi
     private bool IsThisBroker(string name) =>
         int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var id) && id == broker.NodeId;
 
-    private IReadOnlyList<ConfigEntry> Describe(
+    private IEnumerable<ConfigEntry> Describe(
         MetadataImage image, ConfigResourceType type, string name, List<string>? keys) => type switch
         {
-            ConfigResourceType.Topic =>
-                ConfigDescriber.DescribeTopic(config.TopicIn(image, image.FindTopic(name)!.Overrides), keys),
+            ConfigResourceType.Topic when image.FindTopic(name) is { } topic =>
+                DescribedTopic.Of(config.TopicIn(image, topic.Overrides), topic.HasDefaultMinimum, keys),
             ConfigResourceType.Broker when name.Length == 0 =>
                 ConfigDescriber.DescribeAllBrokers(config.In(image).Values, keys),
             ConfigResourceType.Broker => ConfigDescriber.DescribeBroker(ValuesInForce(image), keys),

@@ -1,6 +1,5 @@
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Requests;
-using FastLog.Configs;
 using FastLog.Metadata.Configs;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
@@ -133,7 +132,8 @@ internal sealed class CreateTopicsHandler(Controller controller, LiveBrokerConfi
         entry.NumPartitions = result.PartitionsCount;
         entry.ReplicationFactor = (short)result.ReplicationFactor;
         entry.Configs = [];
-        foreach (var effective in ConfigDescriber.DescribeTopic(config.TopicIn(controller.Current, result.Overrides), null))
+        var inForce = config.TopicIn(controller.Current, result.Overrides);
+        foreach (var effective in DescribedTopic.Of(inForce, result.HasDefaultMinimum, null))
         {
             var described = entry.Configs.Add();
             described.Name = effective.Name;

@@ -68,6 +68,7 @@ public sealed partial class AdminClient
         {
             Documentation = config.Documentation,
             Type = (ConfigValueType)config.ConfigType,
+            SetBy = config.SetBy,
             StaticValue = config.Synonyms
                 .FirstOrDefault(one => one.Name == config.Name && one.Source == (sbyte)ConfigSource.StaticBroker)
                 ?.Value,
@@ -121,6 +122,7 @@ public sealed partial class AdminClient
             config.Name = change.Name;
             config.ConfigOperation = (sbyte)change.Kind;
             config.Value = change.Value;
+            config.SetBy = change.SetBy;
         }
 
         return RetryAsync(
@@ -164,7 +166,8 @@ public sealed partial class AdminClient
             {
                 BrokerConnection connection = await _cluster.AnyBrokerAsync(cancellationToken).ConfigureAwait(false);
                 ListClientMetricsResourcesResponse answer = await connection
-                    .RequestAsync(new ListClientMetricsResourcesRequest(), cancellationToken).ConfigureAwait(false);
+                    .RequestAsync(new ListClientMetricsResourcesRequest(), cancellationToken, versionMax: 0)
+                    .ConfigureAwait(false);
                 return answer.ErrorCode == ErrorCode.None ? answer : throw KafkaException.For(answer.ErrorCode, "config resources");
             },
             cancellationToken).ConfigureAwait(false);

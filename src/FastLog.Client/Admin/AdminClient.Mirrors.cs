@@ -24,11 +24,12 @@ public sealed partial class AdminClient
             TimeoutMs = _options.RequestTimeoutMs,
         };
         request.Notes.AddRange(EntriesOf(change.Notes).AsSpan());
-        foreach (var (topic, sourceTopicId, cutOffsets) in change.Topics)
+        foreach (var copy in change.Topics)
         {
+            var (topic, sourceTopicId, cutOffsets) = copy;
             var item = request.Topics.Add();
             (item.Name, item.PartitionsCount, item.ReplicationFactor) = topic;
-            item.SourceTopicId = sourceTopicId;
+            (item.SourceTopicId, item.HasDefaultFactor) = (sourceTopicId, copy.HasDefaultFactor);
             item.CutOffsets = cutOffsets is null ? null : [.. cutOffsets];
             item.Configs.AddRange(EntriesOf(topic.Configs!).AsSpan());
         }

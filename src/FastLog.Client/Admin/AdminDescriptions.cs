@@ -90,6 +90,10 @@ public sealed record ConfigEntry(string Name, string? Value, ConfigSource Source
 
     internal ConfigValueType Type { get; init; }
 
+    /// <summary>Who set a config that makes brokers copy records, such as a dead letter topic. It is empty if the
+    /// broker knows nobody, and null for other configs and from Kafka.</summary>
+    internal string? SetBy { get; init; }
+
     /// <summary>For a broker's config: its value in the properties file, even if a dynamic one overrides it.</summary>
     internal string? StaticValue { get; init; }
 }
@@ -123,4 +127,8 @@ public enum ConfigChangeKind : sbyte
 /// <param name="Name">Kafka's name.</param>
 /// <param name="Kind">What to do.</param>
 /// <param name="Value">The value, or the words; null to delete.</param>
-public sealed record ConfigChange(string Name, ConfigChangeKind Kind, string? Value);
+public sealed record ConfigChange(string Name, ConfigChangeKind Kind, string? Value)
+{
+    /// <summary>The <see cref="ConfigEntry.SetBy"/> of a config that is copied; null for the sender.</summary>
+    internal string? SetBy { get; init; }
+}

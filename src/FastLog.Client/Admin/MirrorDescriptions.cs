@@ -101,7 +101,11 @@ public sealed record MirroredPartition(TopicAndPartition Partition, MirrorState 
 /// <param name="SourceTopicId">Its id at the source; zero if the source has none.</param>
 /// <param name="CutOffsets">To take over a topic that exists: up to where each partition equals the source's. The rest
 /// is cut off.</param>
-public sealed record NewMirroredTopic(NewTopic Topic, Guid SourceTopicId = default, long[]? CutOffsets = null);
+public sealed record NewMirroredTopic(NewTopic Topic, Guid SourceTopicId = default, long[]? CutOffsets = null)
+{
+    /// <summary>Whether nobody chose its replication factor, so that it gets more replicas as brokers join.</summary>
+    internal bool HasDefaultFactor { get; init; }
+}
 
 /// <summary>A change of a mirror. What is null stays as it is.</summary>
 /// <param name="Action">What to do.</param>

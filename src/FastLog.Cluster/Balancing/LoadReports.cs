@@ -18,21 +18,32 @@ public sealed record LoadReport(long AtMs, IReadOnlyList<DiskLoad> Disks);
 /// <param name="time">The clock.</param>
 public sealed class LoadReports(int nodeId, Func<IReadOnlyList<DiskLoad>>? measure, TimeProvider time)
 {
+    // Those who collect do so at least every few seconds, and a controller that is no longer active just stops.
+    private const long CollectingMs = 10_000;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<int, LoadReport> _reports = [];
-    private long? _ageMsMax;
+    private long _collectingEndMs = long.MinValue;
+    private long _outdatedMs = long.MinValue;
 
     // A broker may have thousands of replicas, and a heartbeat must not wait until they are listed.
     private Task<IReadOnlyList<DiskLoad>>? _measuring;
 
     private long NowMs => (long)time.GetElapsedTime(0).TotalMilliseconds;
 
-    /// <summary>The newest report of each broker. From now on, brokers are asked again when theirs is older.</summary>
+    private bool IsCollecting => NowMs < _collectingEndMs;
+
+    /// <summary>The newest report of each broker. A broker is asked again if its report is older than this.</summary>
     public IReadOnlyDictionary<int, LoadReport> Collect(long ageMsMax)
     {
         lock (_gate)
         {
-            _ageMsMax = ageMsMax;
+            if (!IsCollecting)
+            {
+                _reports.Clear();
+            }
+
+            (_collectingEndMs, _outdatedMs) = (NowMs + CollectingMs, Math.Max(_outdatedMs, NowMs - ageMsMax));
             if (TakeMeasured() is { } own)
             {
                 _reports[nodeId] = new(NowMs, own);
@@ -43,16 +54,6 @@ public sealed class LoadReports(int nodeId, Func<IReadOnlyList<DiskLoad>>? measu
         }
     }
 
-    /// <summary>Asks nobody any more, and forgets the reports.</summary>
-    public void StopCollecting()
-    {
-        lock (_gate)
-        {
-            _ageMsMax = null;
-            _reports.Clear();
-        }
-    }
-
     /// <summary>Answers a broker's heartbeat, as the active controller.</summary>
     public void Exchange(BrokerHeartbeatRequest request, BrokerHeartbeatResponse response)
     {
@@ -60,7 +61,7 @@ public sealed class LoadReports(int nodeId, Func<IReadOnlyList<DiskLoad>>? measu
         ArgumentNullException.ThrowIfNull(response);
         lock (_gate)
         {
-            if (request.HasLoad && _ageMsMax is not null)
+            if (request.HasLoad && IsCollecting)
             {
                 _reports[request.BrokerId] = new(NowMs, BrokerLoadReport.Read(request));
             }
@@ -75,7 +76,7 @@ public sealed class LoadReports(int nodeId, Func<IReadOnlyList<DiskLoad>>? measu
         lock (_gate)
         {
             // While this node collects, the measurement is for itself.
-            if (_ageMsMax is null && TakeMeasured() is { } disks)
+            if (!IsCollecting && TakeMeasured() is { } disks)
             {
                 BrokerLoadReport.Write(disks, request);
             }
@@ -92,7 +93,7 @@ public sealed class LoadReports(int nodeId, Func<IReadOnlyList<DiskLoad>>? measu
     }
 
     private bool IsDue(int brokerId) =>
-        _ageMsMax is { } max && (!_reports.TryGetValue(brokerId, out var last) || NowMs - last.AtMs >= max);
+        IsCollecting && (!_reports.TryGetValue(brokerId, out var last) || last.AtMs <= _outdatedMs);
 
     private void MeasureIf(bool isWanted)
     {

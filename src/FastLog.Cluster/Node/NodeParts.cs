@@ -123,7 +123,15 @@ public sealed class NodeParts
             .OpenAsync(config, directories, files, metadata, network, loggers, time)
             .ConfigureAwait(false);
         replicas.OnStep = quorum.NoteApplied;
-        var options = ControllerOptions.From(live) with { Bootstrap = bootstrap, IsSlow = store.IsSlow };
+        var loads = new LoadReports(
+            config.NodeId, config.IsBroker ? () => BrokerLoadReport.Measure(opened, replicas) : null, time);
+        var options = ControllerOptions.From(live) with
+        {
+            Bootstrap = bootstrap,
+            IsSlow = store.IsSlow,
+            MeasureRoom = image => new ReportedRoom(
+                image, loads.Collect(ReportedRoom.ReportAgeMsMax), live.In(image).Balance.DiskPercentMax),
+        };
         var state = new ControllerState(options, RandomIds.New);
         var controller = new Controller(state, metadata, quorum, loggers.CreateLogger(Controller.LoggerName), time);
         store.IsAiling = controller.IsAiling;
@@ -166,8 +174,7 @@ public sealed class NodeParts
             Channel = channel,
             Events = events,
             Elections = elections,
-            Loads = new LoadReports(
-                config.NodeId, config.IsBroker ? () => BrokerLoadReport.Measure(opened, replicas) : null, time),
+            Loads = loads,
         };
     }
 

@@ -24,7 +24,7 @@ internal static class TopicKeys
             + "If it is not set, a cluster with fewer brokers keeps fewer replicas.").Used(),
         IntKey("min.insync.replicas", "1", AtLeast(1), High, ClusterWide,
             "In-sync replicas that a write with acks=all needs. If it is not set, a new topic with three or more "
-            + "replicas gets 2 as its own config.").Used(),
+            + "replicas gets 2.").Used(),
         IntKey("message.max.bytes", "1048588", AtLeast(0), High, ClusterWide,
             "Maximum size of a record batch, including its 12 leading bytes.").Used(),
         TextKey("compression.type", "producer", OneOf("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"),

@@ -59,7 +59,6 @@ internal sealed class BackgroundBalancing : IAsyncDisposable
                 else
                 {
                     (_parts, _node.Balancing) = (null, BalancingReport.Off);
-                    _node.Loads.StopCollecting();
                 }
             }
             catch (OperationCanceledException) when (_stop.IsCancellationRequested)
@@ -77,11 +76,6 @@ internal sealed class BackgroundBalancing : IAsyncDisposable
     private async Task LookAsync(MetadataImage image, BalanceConfig config)
     {
         var isActive = _node.Controller.IsActive;
-        if (!isActive)
-        {
-            _node.Loads.StopCollecting();
-        }
-
         _parts ??= new(new(), new());
         var reports = isActive
             ? _node.Loads.Collect(config.IntervalMs / ReportsPerInterval)

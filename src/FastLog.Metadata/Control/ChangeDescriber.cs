@@ -158,6 +158,14 @@ internal sealed class ChangeDescriber(MetadataImage image, Author author)
             ? BrokerConfigDefinitions.Find(key)
             : ConfigResourceRules.CatalogOf(type).Find(key);
 
+        // The default takes the place of a value that is deleted, and nobody chose it for a new topic.
+        if (config.IsDefault)
+        {
+            return before?.GetValueOrDefault(key) is { } removed
+                ? new(ConfigChanged, Word(type), name, [Setting(key, null, removed)])
+                : null;
+        }
+
         // A key that is not known may be a plug-in's password.
         var what = definition is { IsSensitive: false } ? Setting(key, config.Value, before?.GetValueOrDefault(key))
             : Setting(key, config.Value is null ? null : "[hidden]", null);

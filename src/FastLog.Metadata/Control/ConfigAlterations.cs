@@ -23,7 +23,11 @@ public enum ConfigOperationKind : sbyte
 /// <param name="Name">The key.</param>
 /// <param name="Kind">What to do; a number that means nothing is refused with INVALID_REQUEST.</param>
 /// <param name="Value">The value, or the words; only a deletion may have none.</param>
-public readonly record struct ConfigOperation(string Name, ConfigOperationKind Kind, string? Value);
+public readonly record struct ConfigOperation(string Name, ConfigOperationKind Kind, string? Value)
+{
+    /// <summary>The <see cref="ConfigAuthor"/>; null or empty if nobody's rights are to be checked later.</summary>
+    public string? SetBy { get; init; }
+}
 
 /// <summary>A change of one resource's configuration.</summary>
 /// <param name="Resource">The resource, of any type.</param>

@@ -11,8 +11,12 @@ public sealed partial class Controller
     // long as a client waits for its topic: KafkaJS gives up after five seconds.
     private const int DedicatedWaitMs = 2_000;
 
+    // Reports of disks come with heartbeats, which are two seconds apart by default.
+    private const int RoomLookPeriodMs = 2_000;
+
     private long _formingEndMs;
-    private long _grownOffset = -1;
+    private long _followedOffset = -1;
+    private long _roomLookMs = long.MaxValue;
 
     /// <summary>How many brokers a new cluster is expected to get: one for each voter, or 0 once it stops waiting.
     /// </summary>
@@ -30,17 +34,21 @@ public sealed partial class Controller
     private void ExpectMoreBrokers() => Volatile.Write(
         ref _formingEndMs, NowMs + (Config.IsBroker ? Config.InitialBrokerRegistrationTimeoutMs : DedicatedWaitMs));
 
-    private async Task GrowSystemTopicsAsync()
+    private async Task FollowDefaultsAsync()
     {
-        // The decision depends on the metadata alone, so a cluster in which nothing changes is not looked at.
+        // Unless a topic waits for room, a cluster in which nothing changes is not looked at.
         var offset = Current.LastOffset;
-        if (offset == _grownOffset)
+        if (offset == _followedOffset && NowMs < _roomLookMs)
         {
             return;
         }
 
-        var (error, _, lines) = await DecideAsync((image, _) => _state.GrowSystemTopics(image)).ConfigureAwait(false);
-        _grownOffset = error == ErrorCode.None ? offset : -1;
+        Lazy<IDiskRoom?>? room = null;
+        var (error, _, lines) = await DecideAsync(
+            (image, _) => _state.FollowDefaults(image, room = new(() => _state.Options.MeasureRoom(image))))
+            .ConfigureAwait(false);
+        _followedOffset = error == ErrorCode.None ? offset : -1;
+        _roomLookMs = room is { IsValueCreated: true } ? NowMs + RoomLookPeriodMs : long.MaxValue;
         foreach (var line in lines ?? [])
         {
             _logger.LogInformation("{Change}", line);

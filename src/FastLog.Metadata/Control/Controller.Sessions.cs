@@ -40,7 +40,7 @@ public sealed partial class Controller
                 await FenceSilentAsync().ConfigureAwait(false);
                 await BalanceAsync().ConfigureAwait(false);
                 await FollowPreferencesAsync().ConfigureAwait(false);
-                await GrowSystemTopicsAsync().ConfigureAwait(false);
+                await FollowDefaultsAsync().ConfigureAwait(false);
                 await RemoveExpiredTokensAsync().ConfigureAwait(false);
                 await PurgeExpiredAsync().ConfigureAwait(false);
             }

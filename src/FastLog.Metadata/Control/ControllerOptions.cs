@@ -32,6 +32,9 @@ public sealed record ControllerOptions
     /// <summary>Which log directories new replicas avoid, by their ids.</summary>
     public Func<Guid, bool> IsSlow { get; init; } = _ => false;
 
+    /// <summary>Finds out where further replicas have room; null where they have it anywhere.</summary>
+    public Func<MetadataImage, IDiskRoom?> MeasureRoom { get; init; } = _ => null;
+
     /// <summary>The options that a node's configuration asks for.</summary>
     public static ControllerOptions From(LiveBrokerConfig config)
     {

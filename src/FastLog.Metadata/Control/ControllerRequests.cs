@@ -15,6 +15,9 @@ public sealed record NewTopic
     /// <summary>How many replicas; -1 for default.replication.factor.</summary>
     public int ReplicationFactor { get; init; } = -1;
 
+    /// <summary>Whether nobody chose <see cref="ReplicationFactor"/>, and a mirror has worked it out.</summary>
+    public bool HasDefaultFactor { get; init; }
+
     /// <summary>Brokers of each partition, chosen by the caller; then both counts must be -1. Empty: placed here.</summary>
     public IReadOnlyList<NewPartition> Assignments { get; init; } = [];
 
@@ -53,6 +56,9 @@ public sealed record CreateTopicResult
 
     /// <summary>The configuration that was set on it.</summary>
     public IReadOnlyDictionary<string, string> Overrides { get; init; } = TopicImage.NoOverrides;
+
+    /// <summary>Whether nobody chose its <c>min.insync.replicas</c>.</summary>
+    public bool HasDefaultMinimum { get; init; }
 }
 
 /// <summary>A topic to be removed: by name, or by id.</summary>

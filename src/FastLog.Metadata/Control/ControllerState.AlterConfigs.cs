@@ -86,18 +86,25 @@ public sealed partial class ControllerState
     {
         var resource = alteration.Resource;
         var rules = new ConfigResourceRules(_options.Config, image, resource);
-        if ((Resolve(rules, alteration, out after)
-            ?? CheckMinIsr(image, resource, after)
+        if (Resolve(rules, alteration, out after) is { } invalid)
+        {
+            return invalid;
+        }
+        var hasDefaultMinimum = KeepDefaultMinimum(image, alteration, after);
+        if ((CheckMinIsr(image, resource, after)
             ?? new PolicyCheck(_options, image).OfConfigs(resource, rules.Current, after)) is { } refusal)
         {
             return refusal;
         }
         AddChanges(changes, resource, rules.Current, after);
         MarkChosenMinimum(image, alteration, changes, after);
+        MarkDefaultMinimum(image, resource, hasDefaultMinimum, changes, after.GetValueOrDefault(ReplicaKeys.Minimum));
+        MarkAuthors(image, alteration, changes, after);
         return null;
     }
 
-    /// <summary>Whether the cluster stores a min.insync.replicas for this resource by itself.</summary>
+    /// <summary>Whether the cluster stores a min.insync.replicas here by itself, and does not mark it as a default.
+    /// </summary>
     private static bool MayHaveDefaultMinimum(ConfigResource resource) => resource == ConfigResource.AllBrokers
         || (resource.Type == ConfigResourceType.Topic && SystemTopic.Find(resource.Name) is { GetsOwnMinimum: true });
 
@@ -112,12 +119,40 @@ public sealed partial class ControllerState
         }
         if (!alteration.ReplacesAll
             && alteration.Operations.Any(operation => operation.Name == Name)
-            && !image.ChosenMinimums.Contains(alteration.Resource)
-            && !changes.Exists(change => change.Name == Name))
+            && !image.ChosenMinimums.Contains(alteration.Resource))
         {
-            changes.Add(Record(alteration.Resource, Name, value));
+            ChangeOf(changes, alteration.Resource, Name, value);
         }
         changes.Find(change => change.Name == Name)?.IsChosen = true;
+    }
+
+    // Whoever sets the stored value again becomes its author. A request that replaces all configs only repeats it.
+    private static void MarkAuthors(
+        MetadataImage image, ConfigAlteration alteration, List<ConfigRecord> changes, Dictionary<string, string> after)
+    {
+        var resource = alteration.Resource;
+        foreach (var set in alteration.Operations.Where(one => ConfigAuthor.IsKeptFor(resource.Type, one.Name)))
+        {
+            var author = set.SetBy ?? "";
+            if (after.TryGetValue(set.Name, out var value)
+                && (changes.Exists(change => change.Name == set.Name)
+                    || (!alteration.ReplacesAll && author.Length > 0
+                        && author != image.ConfigAuthorOf(resource, set.Name))))
+            {
+                ChangeOf(changes, resource, set.Name, value).SetBy = author;
+            }
+        }
+    }
+
+    /// <summary>The record that changes a key. If there is none, one is added that repeats its value.</summary>
+    private static ConfigRecord ChangeOf(
+        List<ConfigRecord> changes, ConfigResource resource, string name, string? value)
+    {
+        if (changes.Find(change => change.Name == name) is not { } found)
+        {
+            changes.Add(found = Record(resource, name, value));
+        }
+        return found;
     }
 
     private static Refusal? Resolve(
@@ -229,10 +264,12 @@ public sealed partial class ControllerState
     private static void AddEndOfEligibility(
         List<MetadataRecord> records, MetadataImage image, ConfigResource resource, List<ConfigRecord> changes)
     {
+        var topic = resource.Type == ConfigResourceType.Topic ? resource.Name : "";
+        var before = image.FindTopic(topic)?.Overrides ?? image.FindConfigs(resource);
         if (image.Features.GetValueOrDefault(FeatureLevels.EligibleLeaderReplicasVersion) > 0
-            && changes.Any(change => change.Name == PartitionRules.MinIsrName))
+            && changes.Any(change =>
+                change.Name == PartitionRules.MinIsrName && change.Value != before.GetValueOrDefault(change.Name)))
         {
-            var topic = resource.Type == ConfigResourceType.Topic ? resource.Name : "";
             records.Add(RecordVersions.Versioned(new ClearElrRecord { TopicName = topic }));
         }
     }

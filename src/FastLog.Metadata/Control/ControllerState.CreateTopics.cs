@@ -1,4 +1,3 @@
-using System.Globalization;
 using FastLog.Configs;
 using FastLog.Configs.Spelling;
 using FastLog.Metadata.Images;
@@ -97,9 +96,11 @@ public sealed partial class ControllerState
         var hasUsualFactor = replicas[0].Length >= ReplicaDefaults.UsualFactor;
         // Brokers ask for a minimum of 1 by themselves only for a topic with fewer replicas.
         var isChosen = hasUsualFactor && overrides.GetValueOrDefault(ReplicaKeys.Minimum) == "1";
+        var resource = new ConfigResource(ConfigResourceType.Topic, topic.Name);
+        var hasDefaultMinimum = !overrides.ContainsKey(ReplicaKeys.Minimum) && !MayHaveDefaultMinimum(resource);
         if (hasUsualFactor && defaults.MinimumOf(topic.Name) is { } minimum)
         {
-            overrides.TryAdd(ReplicaKeys.Minimum, minimum.ToString(CultureInfo.InvariantCulture));
+            overrides.TryAdd(ReplicaKeys.Minimum, minimum);
         }
         if (new PolicyCheck(_options, image).OfNewTopic(topic.Name, replicas.Length, replicas[0].Length, overrides)
             is { } broken)
@@ -115,12 +116,18 @@ public sealed partial class ControllerState
         names.Take(topic.Name);
         var id = _newId();
         Invariant.Check(image.FindTopic(id) is null, "a new topic id is used by no topic");
-        records.Add(RecordVersions.Versioned(new TopicRecord { Name = topic.Name, TopicId = id }));
-        var resource = new ConfigResource(ConfigResourceType.Topic, topic.Name);
+        records.Add(RecordVersions.Versioned(new TopicRecord
+        {
+            Name = topic.Name,
+            TopicId = id,
+            HasDefaultFactor = defaults.IsFactorOpen(topic),
+            HasDefaultMinimum = hasDefaultMinimum,
+        }));
         foreach (var (name, value) in overrides)
         {
             var record = Record(resource, name, value);
             record.IsChosen = isChosen && name == ReplicaKeys.Minimum && MayHaveDefaultMinimum(resource);
+            record.IsDefault = hasDefaultMinimum && name == ReplicaKeys.Minimum;
             records.Add(RecordVersions.Versioned(record));
         }
         AddPartitionRecords(records, image, directories, id, firstIndex: 0, replicas, topic.Restored?.LeaderEpoch ?? 0);
@@ -139,6 +146,7 @@ public sealed partial class ControllerState
             PartitionsCount = replicas.Length,
             ReplicationFactor = replicas[0].Length,
             Overrides = overrides,
+            HasDefaultMinimum = hasDefaultMinimum,
         };
         return null;
     }

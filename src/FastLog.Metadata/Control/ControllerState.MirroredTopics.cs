@@ -190,6 +190,7 @@ public sealed partial class ControllerState
             Name = topic.Name,
             PartitionsCount = topic.PartitionsCount,
             ReplicationFactor = topic.ReplicationFactor,
+            HasDefaultFactor = topic.HasDefaultFactor,
             Configs = [.. topic.Configs.Select(given => KeyValuePair.Create(given.Name, given.Value))],
         };
     }

@@ -48,7 +48,8 @@ public sealed partial class ControllerState
         var change = rules.Change(wanted.Partition);
         var refusal = wanted.BrokerIds is { } target
             ? Begin(image, partition, target, directories, change, wanted.KeepsReplicationFactor)
-                ?? new PolicyCheck(_options, image).OfReplicas(topic.Name, FactorOf(partition), target.Count)
+                ?? new PolicyCheck(_options, image)
+                    .OfReplicas(topic.Name, partition.TargetReplicasCount, target.Count)
             : Cancel(wanted, partition, rules, change);
         if (refusal is null)
         {
@@ -57,10 +58,6 @@ public sealed partial class ControllerState
 
         return refusal;
     }
-
-    // While replicas move, what counts is how many there will be.
-    private static int FactorOf(PartitionImage partition) =>
-        partition.Replicas.Length - partition.RemovingReplicas.Length;
 
     private static Refusal? Begin(
         MetadataImage image,
@@ -76,7 +73,7 @@ public sealed partial class ControllerState
             return invalid;
         }
 
-        var factor = FactorOf(partition);
+        var factor = partition.TargetReplicasCount;
         if (keepsReplicationFactor && target.Count != factor)
         {
             return new(

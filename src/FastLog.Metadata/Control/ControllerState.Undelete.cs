@@ -63,6 +63,8 @@ public sealed partial class ControllerState
             [.. request.Partitions.Select((copies, index) => Revive(topic.Partitions[index], copies.Replicas))],
             topic.Overrides)
         {
+            HasDefaultFactor = topic.HasDefaultFactor,
+            HasDefaultMinimum = topic.HasDefaultMinimum,
             Remote = topic.Remote,
             Mirror = topic.Mirror,
         };

@@ -1,3 +1,4 @@
+using System.Globalization;
 using FastLog.Metadata.Images;
 
 namespace FastLog.Metadata.Control;
@@ -12,6 +13,7 @@ internal sealed class ReplicaDefaults(ControllerOptions options, MetadataImage i
     public const int UsualMinimum = 2;
 
     private readonly BrokerImage[] _brokers = image.Brokers.ToArray();
+    private readonly Dictionary<string, int?> _inFiles = [];
 
     /// <summary>The brokers that may get a replica of a new topic. One that is down counts, as it will be back.
     /// </summary>
@@ -27,39 +29,89 @@ internal sealed class ReplicaDefaults(ControllerOptions options, MetadataImage i
     private int? ChosenFactor =>
         options.DefaultReplicationFactor > 0 ? options.DefaultReplicationFactor : InFiles(ReplicaKeys.Factor);
 
+    // Controllers store a 1 for all brokers by themselves when they enable eligible leader replicas.
+    private bool IsMinimumChosenForAll =>
+        StoredForAll is not (null or "1") || image.ChosenMinimums.Contains(ConfigResource.AllBrokers);
+
+    private string? StoredForAll => image.FindConfigs(ConfigResource.AllBrokers).GetValueOrDefault(ReplicaKeys.Minimum);
+
+    // Only a choice for all brokers lowers a topic that exists. The file of one broker that joins must not.
+    private string? KeptMinimum =>
+        IsMinimumChosenForAll ? null : Text(Math.Max(UsualMinimum, InFiles(ReplicaKeys.Minimum) ?? 0));
+
+    /// <summary>Whether neither the creator of a topic nor a file chose its number of replicas.</summary>
+    public bool IsFactorOpen(NewTopic topic) =>
+        (topic.HasDefaultFactor || topic is { ReplicationFactor: -1, Assignments.Count: 0 }) && ChosenFactor is null;
+
     /// <summary>How many replicas a new topic would get if the cluster had enough brokers.</summary>
     public int FactorWanted(NewTopic topic) =>
         SystemTopic.Find(topic.Name) is { } system ? FactorOf(system)
         : topic is { ReplicationFactor: -1, Assignments.Count: 0 } ? ChosenFactor ?? UsualFactor
         : 0;
 
-    public int FactorOf(SystemTopic topic) => InFiles(topic.FactorKey) ?? UsualFactor;
+    /// <summary>How many replicas a topic is to grow to as brokers join; 0 if somebody chose its number.</summary>
+    public int FactorToReach(TopicImage topic) =>
+        SystemTopic.Find(topic.Name) is { } system ? FactorOf(system)
+        : topic.HasDefaultFactor ? Math.Min(ChosenFactor ?? UsualFactor, UsualFactor)
+        : 0;
 
-    /// <summary>The <c>min.insync.replicas</c> that a topic with three replicas gets as its own config.</summary>
+    /// <summary>The <c>min.insync.replicas</c> that is stored for a topic when it gets three replicas.</summary>
     /// <returns>Null if somebody chose the one that it has from the brokers.</returns>
-    public int? MinimumOf(string topic) =>
+    public string? MinimumOf(string topic) => Text(
         !KnowsFiles ? null
         : SystemTopic.Find(topic) is { GetsOwnMinimum: true } system ? InFiles(system.MinimumKey) ?? UsualMinimum
-        : MinimumInPlaceOfBrokers();
+        : MinimumInPlaceOfBrokers());
 
-    /// <summary>Whether the minimum among a system topic's own configs may be a default that brokers stored.</summary>
-    public bool IsDefault(SystemTopic topic) =>
-        topic.GetsOwnMinimum && !image.ChosenMinimums.Contains(new(ConfigResourceType.Topic, topic.Name));
+    /// <summary>The minimum that is stored for a topic when a request removes the one that is stored now.</summary>
+    public string? MinimumAfterRemoval(TopicImage topic) =>
+        topic.HasDefaultMinimum ? topic.Overrides.GetValueOrDefault(ReplicaKeys.Minimum)
+        : topic.Partitions.ToArray().Any(partition => partition.TargetReplicasCount < UsualFactor) ? null
+        : KnowsFiles ? MinimumOf(topic.Name)
+        : KeptMinimum;
+
+    /// <summary>The minimum that is to be stored for a topic now.</summary>
+    /// <param name="topic">The topic.</param>
+    /// <param name="newFactor">How many replicas it begins to grow to, if it does.</param>
+    public string? NextMinimum(TopicImage topic, int? newFactor)
+    {
+        var (stored, system) = (topic.Overrides.GetValueOrDefault(ReplicaKeys.Minimum), SystemTopic.Find(topic.Name));
+        if (topic.HasDefaultMinimum && stored is not null)
+        {
+            return KeptMinimum;
+        }
+
+        var isFromBrokers = system is { GetsOwnMinimum: true }
+            && !image.ChosenMinimums.Contains(new(ConfigResourceType.Topic, topic.Name));
+
+        // Kafka and earlier releases store a 2 also for one replica. With two, either broker's stop would end writes.
+        if (isFromBrokers && newFactor == 2 && stored == "2" && InFiles(system!.MinimumKey) is null)
+        {
+            return "1";
+        }
+
+        var isOpen = stored is null ? topic.HasDefaultMinimum || system is not null : isFromBrokers && stored == "1";
+        return isOpen && topic.Partitions.ToArray().All(HasThreeInSync) ? MinimumOf(topic.Name) ?? stored : stored;
+
+        static bool HasThreeInSync(PartitionImage partition) =>
+            Math.Min(partition.Isr.Length, partition.TargetReplicasCount) >= UsualFactor;
+    }
 
     /// <summary>The highest value of a key in the files of this node and of all brokers; null if none sets it.
     /// </summary>
-    public int? InFiles(string? key) => key is null
-        ? null
-        : _brokers.Select(broker => ReplicaKeys.ValueOf(broker, key))
+    public int? InFiles(string? key) =>
+        key is null ? null
+        : _inFiles.TryGetValue(key, out var known) ? known
+        : _inFiles[key] = _brokers.Select(broker => ReplicaKeys.ValueOf(broker, key))
             .Append(ReplicaKeys.ValueIn(options.Config.Given, key))
             .Max();
 
+    private static string? Text(int? number) => number?.ToString(CultureInfo.InvariantCulture);
+
+    private int FactorOf(SystemTopic topic) => InFiles(topic.FactorKey) ?? UsualFactor;
+
     private int? MinimumInPlaceOfBrokers()
     {
-        // Controllers store a 1 for all brokers by themselves when they enable eligible leader replicas.
-        var stored = image.FindConfigs(ConfigResource.AllBrokers).GetValueOrDefault(ReplicaKeys.Minimum);
-        if (stored is not (null or "1")
-            || image.ChosenMinimums.Contains(ConfigResource.AllBrokers)
+        if (IsMinimumChosenForAll
             || _brokers.Any(one => image.FindConfigs(Cordons.ResourceOf(one.Id)).ContainsKey(ReplicaKeys.Minimum)))
         {
             return null;
@@ -67,7 +119,7 @@ internal sealed class ReplicaDefaults(ControllerOptions options, MetadataImage i
 
         // A file's value does not reach the topic behind that 1, or on a broker whose own file lacks it.
         var inFiles = InFiles(ReplicaKeys.Minimum);
-        var isInForce = stored is null
+        var isInForce = StoredForAll is null
             && _brokers.All(broker => ReplicaKeys.ValueOf(broker, ReplicaKeys.Minimum) is not null);
         return inFiles is null ? UsualMinimum : inFiles > 1 && !isInForce ? inFiles : null;
     }

@@ -21,8 +21,7 @@ public static class ImageRecords
         Add(records, image.Controllers.Select(ControllerRecords.ToRecord));
         var topics = image.Topics.ToList();
         topics.ForEach(topic => AddTopic(records, topic));
-        Add(records, topics.SelectMany(topic =>
-            Configs(image, new ConfigResource(ConfigResourceType.Topic, topic.Name), topic.Overrides)));
+        Add(records, topics.SelectMany(topic => Configs(image, topic)));
         Add(records, image.Configs
             .OrderBy(pair => pair.Key.Type).ThenBy(pair => pair.Key.Name, StringComparer.Ordinal)
             .SelectMany(pair => Configs(image, pair.Key, pair.Value)));
@@ -47,7 +46,7 @@ public static class ImageRecords
     {
         List<MetadataRecord> records = [];
         AddTopic(records, topic);
-        Add(records, Configs(null, new ConfigResource(ConfigResourceType.Topic, topic.Name), topic.Overrides));
+        Add(records, Configs(null, topic));
         Add(records, RemoteRecords.Of(topic));
         Add(records, MirrorRecords.Of(topic));
         return records;
@@ -64,15 +63,27 @@ public static class ImageRecords
 
     private static void AddTopic(List<MetadataRecord> records, TopicImage topic)
     {
-        records.Add(RecordVersions.Versioned(new TopicRecord { Name = topic.Name, TopicId = topic.Id }));
+        records.Add(RecordVersions.Versioned(new TopicRecord
+        {
+            Name = topic.Name,
+            TopicId = topic.Id,
+            HasDefaultFactor = topic.HasDefaultFactor,
+            HasDefaultMinimum = topic.HasDefaultMinimum,
+        }));
         for (var index = 0; index < topic.PartitionsCount; index++)
         {
             records.Add(RecordVersions.Versioned(PartitionRecords.ToRecord(topic.Id, index, topic.Partitions[index])));
         }
     }
 
+    private static IEnumerable<ConfigRecord> Configs(MetadataImage? image, TopicImage topic) =>
+        Configs(image, new(ConfigResourceType.Topic, topic.Name), topic.Overrides, topic.HasDefaultMinimum);
+
     private static IEnumerable<ConfigRecord> Configs(
-        MetadataImage? image, ConfigResource resource, IReadOnlyDictionary<string, string> values) => values
+        MetadataImage? image,
+        ConfigResource resource,
+        IReadOnlyDictionary<string, string> values,
+        bool hasDefaultMinimum = false) => values
             .OrderBy(pair => pair.Key, StringComparer.Ordinal)
             .Select(pair => new ConfigRecord
             {
@@ -81,5 +92,7 @@ public static class ImageRecords
                 Name = pair.Key,
                 Value = pair.Value,
                 IsChosen = pair.Key == ReplicaKeys.Minimum && image?.ChosenMinimums.Contains(resource) == true,
+                IsDefault = pair.Key == ReplicaKeys.Minimum && hasDefaultMinimum,
+                SetBy = image?.ConfigAuthorOf(resource, pair.Key) ?? "",
             });
 }

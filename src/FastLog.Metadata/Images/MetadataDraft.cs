@@ -27,6 +27,7 @@ public sealed class MetadataDraft
     private ImmutableList<RemoteFolder> _retiredFolders;
     private ImmutableSortedDictionary<Guid, MirrorImage> _mirrors;
     private ImmutableHashSet<ConfigResource> _chosenMinimums;
+    private ImmutableDictionary<(ConfigResource, string Key), string> _configAuthors;
     private Deletions _deletions;
     private MetadataDraft? _ofDeletedTopic;
     private ChangeHistory _changes;
@@ -45,6 +46,7 @@ public sealed class MetadataDraft
         _mirrors = before.Mirrors;
         _deletions = before.Deletions;
         _chosenMinimums = before.ChosenMinimums;
+        _configAuthors = before.ConfigAuthors;
         _changes = before.Changes;
         _nextProducerId = before.NextProducerId;
         _lastOffset = before.LastOffset;
@@ -176,6 +178,7 @@ public sealed class MetadataDraft
             Changes = _changes,
             Deletions = _deletions,
             ChosenMinimums = _chosenMinimums,
+            ConfigAuthors = _configAuthors,
         };
         return new MetadataDelta(
             _before,
@@ -244,7 +247,7 @@ public sealed class MetadataDraft
 
     private void Keep(MirrorImage mirror) => _mirrors = _mirrors.SetItem(mirror.Id, mirror);
 
-    private void Apply(TopicRecord record) => Add(new TopicDraft(record.Name, record.TopicId));
+    private void Apply(TopicRecord record) => Add(new TopicDraft(record));
 
     private void Apply(RemoveTopicRecord record)
     {
@@ -337,6 +340,13 @@ public sealed class MetadataDraft
         if (record.Name == ReplicaKeys.Minimum)
         {
             _chosenMinimums = record.IsChosen ? _chosenMinimums.Add(resource) : _chosenMinimums.Remove(resource);
+        }
+        if (ConfigAuthor.IsKeptFor(resource.Type, record.Name))
+        {
+            var key = (resource, record.Name);
+            _configAuthors = record.SetBy.Length > 0
+                ? _configAuthors.SetItem(key, record.SetBy)
+                : _configAuthors.Remove(key);
         }
         if (resource.Type == ConfigResourceType.Topic)
         {

@@ -89,6 +89,9 @@ public sealed class MetadataImage
     /// one by itself. Kafka and earlier releases forget this, and the value then counts as the cluster's.</summary>
     internal ImmutableHashSet<ConfigResource> ChosenMinimums { get; init; } = [];
 
+    /// <summary>The <see cref="ConfigAuthor"/> of configs. Kafka and earlier releases record none.</summary>
+    internal ImmutableDictionary<(ConfigResource, string Key), string> ConfigAuthors { get; init; } = [];
+
     internal TopicTable TopicTable { get; }
 
     /// <summary>The image before the first record.</summary>
@@ -127,6 +130,10 @@ public sealed class MetadataImage
             }
         }
     }
+
+    /// <summary>The <see cref="ConfigAuthor"/> of a config; null if it has none.</summary>
+    public string? ConfigAuthorOf(ConfigResource resource, string key) =>
+        ConfigAuthors.GetValueOrDefault((resource, key));
 
     /// <summary>The mirror of that name, or null.</summary>
     public MirrorImage? FindMirror(string name) => Mirrors.Values.FirstOrDefault(mirror => mirror.Name == name);

@@ -63,6 +63,9 @@ public sealed record PartitionImage
     /// <summary>How many replicas there are without those that a reassignment is still adding.</summary>
     public int ReplicationFactor => Replicas.Length - AddingReplicas.Length;
 
+    /// <summary>How many replicas there will be when a reassignment is complete.</summary>
+    public int TargetReplicasCount => Replicas.Length - RemovingReplicas.Length;
+
     /// <summary>The replicas that were given every committed record.</summary>
     public IEnumerable<int> Holders => Isr.Union(EligibleLeaderReplicas).Union(Succession.FormerIsr);
 

@@ -10,11 +10,14 @@ internal sealed class TopicDraft
     private readonly List<PartitionImage> _partitions;
     private Dictionary<string, string>? _changedOverrides;
     private IReadOnlyDictionary<string, string> _overrides;
+    private bool _hasDefaultFactor;
+    private bool _hasDefaultMinimum;
 
-    public TopicDraft(string name, Guid id)
+    public TopicDraft(TopicRecord record)
     {
-        Name = name;
-        Id = id;
+        Name = record.Name;
+        Id = record.TopicId;
+        (_hasDefaultFactor, _hasDefaultMinimum) = (record.HasDefaultFactor, record.HasDefaultMinimum);
         _partitions = [];
         _overrides = TopicImage.NoOverrides;
     }
@@ -25,6 +28,7 @@ internal sealed class TopicDraft
         Id = image.Id;
         _partitions = [.. image.Partitions];
         _overrides = image.Overrides;
+        (_hasDefaultFactor, _hasDefaultMinimum) = (image.HasDefaultFactor, image.HasDefaultMinimum);
         Remote = image.Remote;
         Mirror = image.Mirror;
     }
@@ -57,12 +61,15 @@ internal sealed class TopicDraft
         Invariant.Check(
             record.PartitionId >= 0 && record.PartitionId < _partitions.Count, "a changed partition exists");
         var before = _partitions[record.PartitionId];
-        _partitions[record.PartitionId] = PartitionRecords.Change(before, record);
+        var after = _partitions[record.PartitionId] = PartitionRecords.Change(before, record);
+        // Whoever takes replicas away, or cancels their copying, has chosen a number.
+        _hasDefaultFactor &= after.TargetReplicasCount >= before.TargetReplicasCount;
         return record.Replicas is null ? [] : before.Replicas.Except(record.Replicas);
     }
 
     public void Apply(ConfigRecord record)
     {
+        _hasDefaultMinimum = record.Name == ReplicaKeys.Minimum ? record.IsDefault : _hasDefaultMinimum;
         _changedOverrides ??= new Dictionary<string, string>(_overrides, StringComparer.Ordinal);
         _overrides = _changedOverrides;
         if (record.Value is { } value)
@@ -93,6 +100,8 @@ internal sealed class TopicDraft
     public TopicImage ToImage() =>
         new(Name, Id, [.. _partitions], _overrides.Count == 0 ? TopicImage.NoOverrides : _overrides)
         {
+            HasDefaultFactor = _hasDefaultFactor,
+            HasDefaultMinimum = _hasDefaultMinimum,
             Remote = Remote,
             Mirror = Mirror,
         };

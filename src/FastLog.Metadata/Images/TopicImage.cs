@@ -40,6 +40,13 @@ public sealed class TopicImage
     /// <summary>Configuration set on the topic itself: Kafka's topic-level names, values as text.</summary>
     public IReadOnlyDictionary<string, string> Overrides { get; }
 
+    /// <summary>Whether nobody chose its number of replicas, so that it gets more as brokers join.</summary>
+    public bool HasDefaultFactor { get; init; }
+
+    /// <summary>Whether nobody chose its <c>min.insync.replicas</c>. One in <see cref="Overrides"/> is the controller's
+    /// then.</summary>
+    public bool HasDefaultMinimum { get; init; }
+
     /// <summary>What it has in the object store; null unless it is tiered.</summary>
     public RemoteTopic? Remote { get; init; }
 

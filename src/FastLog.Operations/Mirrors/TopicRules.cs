@@ -148,7 +148,10 @@ internal static class TopicRules
             configs.TryAdd(MinInSync, $"{count}");
         }
 
-        return new(new NewTopic(topic.Name, topic.Partitions.Count, replicasCount) { Configs = configs }, topic.Id);
+        return new(new NewTopic(topic.Name, topic.Partitions.Count, replicasCount) { Configs = configs }, topic.Id)
+        {
+            HasDefaultFactor = settings.ReplicationFactor is null,
+        };
     }
 
     /// <summary>The same copy, as if the source had not told its configs.</summary>

@@ -41,14 +41,13 @@ public sealed record ApiInfo(
 
     /// <summary>
     /// Highest version that FastLog's clients and nodes send. Later ones mean something else for the same fields: they
-    /// drop the names of topics, or list more than was asked for.
+    /// drop the names of topics.
     /// </summary>
     public short MaxSentVersion => Key switch
     {
         ApiKey.Produce => 12,
         ApiKey.OffsetCommit or ApiKey.OffsetFetch => 9,
         ApiKey.TxnOffsetCommit => 5,
-        ApiKey.ListClientMetricsResources => 0,
         _ => MaxVersion,
     };
 

@@ -4,14 +4,17 @@ using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Storage;
 
 namespace FastLog.Metadata.Tests.Control;
 
-/// <summary>How many copies topics get where nobody chose, and how the cluster's own topics grow.</summary>
+/// <summary>How many copies topics get where nobody chose, and how they grow.</summary>
 public sealed class CopiesTests
 {
     private const string Minimum = "min.insync.replicas";
     private const string Offsets = InternalTopics.ConsumerOffsets;
+
+    private static readonly ConfigResource OfT = new(ConfigResourceType.Topic, "t");
 
     private TestCluster _cluster = new();
 
@@ -84,9 +87,7 @@ public sealed class CopiesTests
 
         Set(ConfigResource.AllBrokers, Minimum, "1");
         _cluster.Delete(new TopicReference("before", default), new TopicReference("repeated", default));
-        var snapshot = ImageRecords.Of(_cluster.Image);
-        _cluster = new(brokers: 0);
-        _cluster.Apply(snapshot);
+        Restart();
         Assert.Equal((3, null), Create("after"));
     }
 
@@ -126,7 +127,7 @@ public sealed class CopiesTests
     public void A_system_topic_grows_with_each_broker_and_needs_two_once_three_are_in_sync(string name, string? stored)
     {
         Create(new NewTopic { Name = name, Configs = stored is null ? [] : [new(Minimum, stored)] });
-        Create("of-a-user");
+        Create(new NewTopic { Name = "of-a-user", ReplicationFactor = 1 });
         Assert.False(Grow());
 
         _cluster.StartBroker(2);
@@ -230,6 +231,177 @@ public sealed class CopiesTests
         Assert.Equal((4, 2), (partition.AddingReplicas.Single(), partition.RemovingReplicas.Single()));
     }
 
+    [Theory]
+    [InlineData("default", true)]
+    [InlineData("default", false)]
+    [InlineData("unmarked", true)]
+    [InlineData("unmarked", false)]
+    [InlineData("chosen", true)]
+    [InlineData("chosen", false)]
+    public void Removing_or_replacing_configs_leaves_the_default_minimum(string origin, bool replacesAll)
+    {
+        _cluster = new(brokers: 3);
+        Create(new NewTopic { Name = "t", Configs = origin == "chosen" ? [new(Minimum, "1")] : [] });
+        if (origin == "unmarked")
+        {
+            StoreUnmarked(OfT, "2");
+        }
+
+        ConfigOperation retention = new("retention.ms", ConfigOperationKind.Set, "5");
+        _cluster.Alter(new ConfigAlteration(
+            OfT, replacesAll ? [retention] : [retention, new(Minimum, ConfigOperationKind.Delete, null)], replacesAll));
+        Restart();
+
+        Assert.Equal(("2", ConfigSource.Default), Described());
+        Assert.Equal((3, "2"), CopiesOf("t"));
+        Assert.Equal("5", _cluster.Image.FindTopic("t")!.Overrides["retention.ms"]);
+        Assert.False(Grow());
+    }
+
+    [Fact]
+    public void A_minimum_is_shown_as_the_topics_own_only_while_somebody_has_set_it()
+    {
+        _cluster = new(brokers: 3);
+        Create("t");
+        Set(OfT, "retention.ms", "5");
+        Assert.Equal(("2", ConfigSource.Default), Described());
+
+        Set(OfT, Minimum, "2");
+        Set(ConfigResource.AllBrokers, Minimum, "3");
+        Assert.False(Grow());
+        Assert.Equal(("2", ConfigSource.Topic), Described());
+    }
+
+    [Theory]
+    [InlineData("1")]
+    [InlineData("3")]
+    public void A_default_minimum_gives_way_to_one_for_all_brokers_and_comes_back(string chosen)
+    {
+        _cluster = new(brokers: 3);
+        Create("t");
+
+        Set(ConfigResource.AllBrokers, Minimum, chosen);
+        Assert.True(Grow());
+        Restart();
+        Assert.False(Grow());
+        Assert.Equal((chosen, ConfigSource.DynamicDefaultBroker), Described());
+
+        _cluster.Alter(new ConfigAlteration(ConfigResource.AllBrokers, [], ReplacesAll: true));
+        Assert.True(Grow());
+        Assert.Equal(("2", ConfigSource.Default), Described());
+    }
+
+    [Theory]
+    [InlineData(1, "2")]
+    [InlineData(3, "3")]
+    public void The_file_of_a_broker_that_joins_raises_a_default_minimum_and_never_lowers_it(int inFile, string minimum)
+    {
+        _cluster = new(brokers: 3);
+        Create("t");
+
+        Start($"{Minimum}={inFile}", 4);
+        Grow();
+
+        Assert.False(Grow());
+        Assert.Equal((3, minimum), CopiesOf("t"));
+    }
+
+    [Theory]
+    [InlineData(1, null)]
+    [InlineData(3, null)]
+    [InlineData(3, "2")]
+    public void A_topic_of_an_earlier_release_stays_as_it_is(int replicas, string? minimum)
+    {
+        _cluster = new(brokers: 3);
+        var topic = new NewTopic { Name = "t", ReplicationFactor = replicas };
+        var records = _cluster.State.CreateTopics(_cluster.Image, [topic], false).Records;
+        var created = Assert.IsType<TopicRecord>(records[0].Record);
+        (created.HasDefaultFactor, created.HasDefaultMinimum) = (false, false);
+        _cluster.Apply([.. records.Where(one => one.Record is not ConfigRecord)]);
+        StoreUnmarked(OfT, minimum);
+
+        Set(OfT, "retention.ms", "5");
+
+        Assert.False(Grow());
+        Assert.Equal((replicas, minimum), CopiesOf("t"));
+    }
+
+    [Fact]
+    public void A_topic_whose_factor_nobody_chose_grows_where_there_is_room()
+    {
+        Create("t");
+        Restart();
+        _cluster.StartBroker(2);
+        _cluster.StartBroker(3);
+        Assert.False(Grow(new Room()));
+
+        Assert.True(Grow(new Room(3)));
+        CatchUp("t");
+        Assert.False(Grow(new Room(3)));
+        Assert.Equal([1, 3], _cluster.Image.FindPartition("t", 0)!.Replicas);
+        Assert.Equal((2, null), CopiesOf("t"));
+
+        Assert.True(Grow(new Room(2)));
+        CatchUp("t");
+        Assert.True(Grow(new Room()));
+        Assert.Equal((3, "2"), CopiesOf("t"));
+        Assert.Equal(("2", ConfigSource.Default), Described());
+    }
+
+    [Fact]
+    public void The_clusters_own_topics_do_not_wait_for_room()
+    {
+        Create(Offsets);
+        _cluster.StartBroker(2);
+
+        Assert.True(Grow(new Room()));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Whoever_takes_replicas_away_or_cancels_their_copying_has_chosen_a_factor(bool cancels)
+    {
+        Create("t");
+        _cluster.StartBroker(2);
+        Assert.True(Grow());
+        if (!cancels)
+        {
+            CatchUp("t");
+        }
+
+        _cluster.Apply(_cluster.State.AlterReassignments(_cluster.Image, [new("t", 0, cancels ? null : [1])]).Records);
+        Restart();
+        _cluster.StartBroker(3);
+
+        Assert.False(Grow());
+        Assert.Equal((1, null), CopiesOf("t"));
+    }
+
+    [Fact]
+    public void A_factor_in_the_file_of_a_broker_that_joins_ends_the_growth()
+    {
+        Create("t");
+
+        Start("default.replication.factor=1", 2, 3);
+
+        Assert.False(Grow());
+    }
+
+    [Fact]
+    public void The_copies_of_many_small_topics_are_spread_over_the_new_brokers()
+    {
+        _cluster.Create(false, [.. Enumerable.Range(0, 6).Select(index => new NewTopic { Name = $"t{index}" })]);
+        Start("", 2, 3, 4, 5);
+
+        Grow();
+
+        Assert.Equal(
+            [6, 3, 3, 3, 3],
+            _cluster.Image.AllPartitions().SelectMany(one => one.Partition.Replicas).CountBy(id => id)
+                .OrderBy(count => count.Key).Select(count => count.Value));
+    }
+
     private static ControllerOptions OptionsOf(string line) => ControllerOptions.From(
         new LiveBrokerConfig(BrokerConfig.Parse(ServerProperties.Parse(line), "localhost").Config));
 
@@ -244,13 +416,32 @@ public sealed class CopiesTests
         }
     }
 
-    private void StoreOneForAllBrokers() => _cluster.Apply(
+    private void StoreOneForAllBrokers() => StoreUnmarked(ConfigResource.AllBrokers, "1");
+
+    // As the controllers of Kafka and of earlier releases store it.
+    private void StoreUnmarked(ConfigResource resource, string? minimum) => _cluster.Apply(
     [
         RecordVersions.Versioned(new ConfigRecord
         {
-            ResourceType = (sbyte)ConfigResourceType.Broker, ResourceName = "", Name = Minimum, Value = "1",
+            ResourceType = (sbyte)resource.Type, ResourceName = resource.Name, Name = Minimum, Value = minimum,
         }),
     ]);
+
+    private void Restart()
+    {
+        var snapshot = ImageRecords.Of(_cluster.Image);
+        _cluster = new(brokers: 0);
+        _cluster.Apply(snapshot);
+    }
+
+    private (string?, ConfigSource) Described()
+    {
+        var topic = _cluster.Image.FindTopic("t")!;
+        var config = _cluster.State.Options.Config.TopicIn(_cluster.Image, topic.Overrides);
+        var entry = Assert.Single(DescribedTopic.Of(config, topic.HasDefaultMinimum, [Minimum]));
+        Assert.Equal((entry.Value, entry.Source), (entry.Synonyms[0].Value, entry.Synonyms[0].Source));
+        return (entry.Value, entry.Source);
+    }
 
     private void Set(ConfigResource resource, string key, string value) => Assert.Equal(
         ErrorCode.None,
@@ -270,9 +461,9 @@ public sealed class CopiesTests
         return (topic.Partitions[0].Replicas.Length, topic.Overrides.GetValueOrDefault(Minimum));
     }
 
-    private bool Grow()
+    private bool Grow(Room? room = null)
     {
-        var records = _cluster.State.GrowSystemTopics(_cluster.Image).Records;
+        var records = _cluster.State.FollowDefaults(_cluster.Image, new(room)).Records;
         _cluster.Apply(records);
         return records.Count > 0;
     }
@@ -283,5 +474,13 @@ public sealed class CopiesTests
         var change = new PartitionRules(_cluster.State.Options, _cluster.Image, topic).Change(0);
         change.Isr = topic.Partitions[0].Replicas;
         _cluster.Apply([RecordVersions.Versioned(change.ToRecord()!)]);
+    }
+
+    /// <summary>Each of these brokers has room for one copy.</summary>
+    private sealed class Room(params List<int> brokerIds) : IDiskRoom
+    {
+        public bool Fits(int brokerId, TopicPartition partition) => brokerIds.Contains(brokerId);
+
+        public void Take(int brokerId, TopicPartition partition) => brokerIds.Remove(brokerId);
     }
 }

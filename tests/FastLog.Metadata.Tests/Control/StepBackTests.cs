@@ -1,5 +1,6 @@
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
+using FastLog.Protocol.Messages;
 
 namespace FastLog.Metadata.Tests.Control;
 
@@ -86,7 +87,14 @@ public sealed class StepBackTests
         if (insyncMin is null)
         {
             // As in a topic from before new ones got a minimum of their own.
-            _cluster.Alter(new ConfigAlteration(new(ConfigResourceType.Topic, "t"), [], ReplacesAll: true));
+            var removal = new ConfigRecord
+            {
+                ResourceType = (sbyte)ConfigResourceType.Topic,
+                ResourceName = "t",
+                Name = "min.insync.replicas",
+                Value = null,
+            };
+            _cluster.Apply([RecordVersions.Versioned(removal)]);
         }
     }
 

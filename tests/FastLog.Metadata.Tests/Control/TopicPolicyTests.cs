@@ -76,11 +76,11 @@ public sealed class TopicPolicyTests
     [InlineData("retention.ms", false)]
     [InlineData("min.insync.replicas", false)]
     [InlineData("retention.ms=5", true)]
-    [InlineData("min.insync.replicas=2", true)]
+    [InlineData("min.insync.replicas=3", true)]
     public void A_default_that_comes_into_force_is_judged(string change, bool replacesAll)
     {
-        SetRules("min.insync.replicas=2 max.retention.ms=1000");
-        _cluster.Create(Topic("old", 1, 3, "retention.ms=5"));
+        SetRules("min.insync.replicas=3 max.retention.ms=1000");
+        _cluster.Create(Topic("old", 1, 3, "retention.ms=5 min.insync.replicas=3"));
 
         Assert.Equal(ErrorCode.PolicyViolation, Alter(Old, change, replacesAll).Error);
     }

@@ -15,13 +15,18 @@ public sealed class CopiesTests
         await using var cluster = WithoutKeys(votersCount: 1);
         await cluster.StartAsync(1);
         await using var admin = new AdminClient(cluster.Options);
-        await cluster.RunAsync("topic create old --partitions 2");
+        await cluster.RunAsync("topic create old --partitions 2 --replication-factor 1");
+        await cluster.RunAsync("topic create early --partitions 2");
         await cluster.RunAsync("group reset-offsets billing --topic old --to-earliest --execute");
         Assert.Equal("1", await DefaultFactorAsync());
 
         await cluster.StartAsync(2, 3);
         await Wait.UntilAsync(() => CopiesOf(cluster, InternalTopics.ConsumerOffsets) == (3, "2"));
+        await Wait.UntilAsync(() => CopiesOf(cluster, "early") == (3, "2"));
         await cluster.RunAsync("topic create new");
+        var minimum = (await admin.DescribeConfigsAsync(ConfigResourceType.Topic, "early"))
+            .Single(config => config.Name == Minimum);
+        Assert.Equal(("2", ConfigSource.Default), (minimum.Value, minimum.Source));
         Assert.Equal("3", await DefaultFactorAsync());
         await cluster.UntilAdvisedAsync("few-replicas", "'fastlog topic replicate --execute'");
         await cluster.RunAsync("topic replicate");
