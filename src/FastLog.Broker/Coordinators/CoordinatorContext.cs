@@ -1,3 +1,4 @@
+using FastLog.Broker.Authorization;
 using FastLog.Cluster.Node;
 using FastLog.Coordination.Runtime;
 using FastLog.Records;
@@ -16,6 +17,9 @@ public sealed record CoordinatorContext(
 {
     /// <summary>The time of turns, locks and back-offs.</summary>
     public SteadyClock Clock { get; } = new(Time);
+
+    /// <summary>Knows who may do what; null when everybody may do everything.</summary>
+    public Authorizer? Authorizer { get; init; }
 
     /// <summary>What the shards of the coordinator share.</summary>
     /// <param name="contents">What they keep, as the log names it to users.</param>

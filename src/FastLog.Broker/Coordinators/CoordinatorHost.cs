@@ -1,3 +1,4 @@
+using FastLog.Broker.Authorization;
 using FastLog.Broker.Groups;
 using FastLog.Broker.Producers;
 using FastLog.Broker.Shares;
@@ -35,12 +36,13 @@ public sealed class CoordinatorHost : IAsyncDisposable
         ProducerIds producerIds,
         BackgroundWork background,
         ILoggerFactory loggers,
-        TimeProvider time)
+        TimeProvider time,
+        Authorizer? authorizer)
     {
         (_node, _background, _logger) = (node, background, loggers.CreateLogger<CoordinatorHost>());
         Groups = GroupSetup.Create(ContextOf<GroupCoordinator>(), config);
         Transactions = new(ContextOf<TransactionCoordinator>(), config.Transactions, Groups, producerIds);
-        Shares = new(ContextOf<ShareService>(), config.Shares, Groups);
+        Shares = new(ContextOf<ShareService>() with { Authorizer = authorizer }, config.Shares, Groups);
         Host(InternalTopics.ConsumerOffsets, Groups.Shards, config.OffsetsLoadBufferBytes, delta =>
         {
             var ids = delta.RemovedTopics.ToDictionary(topic => topic.Name, topic => topic.Id, StringComparer.Ordinal);

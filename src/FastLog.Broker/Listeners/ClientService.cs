@@ -86,7 +86,7 @@ public sealed class ClientService : NodeService, IAsyncDisposable
         ProducerIds = new ProducerIds(node.NodeId, () => node.BrokerEpoch, node.Channel);
         Telemetry = new ClientMetricsReceiver(view, config.TelemetryBytesMax, time);
         Usage = new UsageService(node, time, heapBytes);
-        Coordinators = new CoordinatorHost(node, config, ProducerIds, BackgroundWork.OnPool, loggers, time);
+        Coordinators = new(node, config, ProducerIds, BackgroundWork.OnPool, loggers, time, authorizer);
         node.Coordinators.Watch(Coordinators.FindProblems);
         node.Queues.Watch(() => Coordinators.Progress);
         Lags = new LagWatch(node, Coordinators, time);

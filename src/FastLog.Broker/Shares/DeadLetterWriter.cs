@@ -3,11 +3,13 @@ using System.Text;
 using FastLog.Broker.Coordinators;
 using FastLog.Configs;
 using FastLog.Coordination.Share;
+using FastLog.Metadata.Images;
 using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
 using FastLog.Replication.Partitions;
+using FastLog.Security.Authorization;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -37,12 +39,17 @@ internal sealed class DeadLetterWriter(string groupId, Partition source, Coordin
     public long ResumeOffset { get; private set; }
 
     /// <summary>Writes the first of the letters, as many as fit a batch.</summary>
+    /// <param name="settings">The group's.</param>
+    /// <param name="image">The metadata that they are from.</param>
+    /// <param name="letters">The letters.</param>
     /// <returns>How many are done with, and how many of those the log still had. None when that failed.</returns>
     public async Task<(int DoneCount, int WrittenCount)> WriteAsync(
-        ShareGroupSettings settings, List<DeadLetter> letters)
+        ShareGroupSettings settings, MetadataImage image, List<DeadLetter> letters)
     {
         var (topic, queue) = (settings.DeadLetterTopic, settings.DeadLetterQueue);
-        if (queue is not null && await PrepareAsync(topic, queue).ConfigureAwait(false) is { } reason)
+        var reason = WhyForbidden(queue, image)
+            ?? (queue is null ? null : await PrepareAsync(topic, queue).ConfigureAwait(false));
+        if (reason is not null)
         {
             Warn(topic, letters[0], reason);
             return (0, 0);
@@ -63,7 +70,7 @@ internal sealed class DeadLetterWriter(string groupId, Partition source, Coordin
         if (isRefused && !_isOneByOne)
         {
             _isOneByOne = true;
-            return await WriteAsync(settings, letters).ConfigureAwait(false);
+            return await WriteAsync(settings, image, letters).ConfigureAwait(false);
         }
 
         if (error != ErrorCode.None)
@@ -96,6 +103,30 @@ internal sealed class DeadLetterWriter(string groupId, Partition source, Coordin
                 groupId, letter.Offset, source, topic, reason);
         }
     }
+
+    /// <summary>Whoever has records copied must be allowed to read them. That is checked here and not when the config
+    /// is set, because a group can begin to read any topic later.</summary>
+    /// <returns>Why the records must not be copied, or null.</returns>
+    private string? WhyForbidden(DeadLetterQueue? queue, MetadataImage image)
+    {
+        string[] keys = queue is null ? [GroupConfig.DeadLetterTopicKey]
+            : queue.CopiesRecords ? [DeadLetterQueue.TopicKey, DeadLetterQueue.CopyKey]
+            : [];
+        foreach (var key in keys)
+        {
+            if (image.ConfigAuthorOf(new(ConfigResourceType.Group, groupId), key) is { } author && !MayRead(author))
+            {
+                return $"{author} has set {key}, and may not read {source.Topic}. Allow that, or set the config "
+                    + "again as a user who may";
+            }
+        }
+
+        return null;
+    }
+
+    private bool MayRead(string author) => context.Authorizer is not { } authorizer
+        || (ConfigAuthor.Parse(author) is var (principal, host) && AclOperations.Has(
+            authorizer.OperationsOf(new(principal, host), AclResourceType.Topic, source.Topic), AclOperation.Read));
 
     /// <summary>Checks a topic by Kafka's rules, and creates it where they say so.</summary>
     /// <returns>Why it takes no letters now, or null.</returns>

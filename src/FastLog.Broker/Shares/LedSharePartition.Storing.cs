@@ -1,5 +1,6 @@
 using FastLog.Configs;
 using FastLog.Coordination.Share;
+using FastLog.Metadata.Images;
 using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Replication.Partitions;
@@ -216,6 +217,7 @@ public sealed partial class LedSharePartition
             List<DeadLetter> letters;
             Task<ErrorCode> stored;
             ShareGroupSettings? settings;
+            MetadataImage image;
             lock (_gate)
             {
                 letters = state.FindDeadLetters(DeadLettersPerWriteMax, writer.ResumeOffset);
@@ -226,13 +228,13 @@ public sealed partial class LedSharePartition
                     return;
                 }
 
-                (stored, settings) = (StoreAsync(), Rules.HasDeadLetters ? _settings : null);
+                (stored, settings, image) = (StoreAsync(), Rules.HasDeadLetters ? _settings : null, _image);
             }
 
             // That a record is given up is durable first, so no dead letter is delivered again after a crash.
             var (doneCount, writtenCount) = await stored.ConfigureAwait(false) != ErrorCode.None ? (0, 0)
                 : settings is null ? (letters.Count, 0)
-                : await writer.WriteAsync(settings, letters).ConfigureAwait(false);
+                : await writer.WriteAsync(settings, image, letters).ConfigureAwait(false);
             lock (_gate)
             {
                 state.Archive(letters.Take(doneCount), writtenCount);

@@ -77,9 +77,9 @@ internal sealed class GroupConfigSync(MirrorLink link, Func<string, bool> isCopy
     private static IEnumerable<string> TopicsOf(GroupPositions group) =>
         group.Offsets.Keys.Concat(group.Unbegun).Select(partition => partition.Topic).Distinct();
 
-    private static Dictionary<string, string?> SetIn(IReadOnlyList<ConfigEntry> configs) => configs
+    private static Dictionary<string, ConfigEntry> SetIn(IReadOnlyList<ConfigEntry> configs) => configs
         .Where(entry => entry is { Source: ConfigSource.Group, Value: not null })
-        .ToDictionary(entry => entry.Name, entry => entry.Value);
+        .ToDictionary(entry => entry.Name);
 
     // The source must not decide where the records of this cluster's own topics go, nor write to those topics.
     private static Difference Judge(
@@ -99,7 +99,8 @@ internal sealed class GroupConfigSync(MirrorLink link, Func<string, bool> isCopy
     }
 
     /// <returns>What is set for a group at the source; null if the source does not let the mirror see it.</returns>
-    private async Task<Dictionary<string, string?>?> ReadSourceAsync(string group, CancellationToken cancellationToken)
+    private async Task<Dictionary<string, ConfigEntry>?> ReadSourceAsync(
+        string group, CancellationToken cancellationToken)
     {
         try
         {
@@ -115,7 +116,7 @@ internal sealed class GroupConfigSync(MirrorLink link, Func<string, bool> isCopy
 
     // Only what the mirror has set is removed. The operator may have given a queue from Kafka a dead letter topic here.
     private async Task<List<ConfigChange>> FindChangesAsync(
-        string group, Dictionary<string, string?> theirs, List<string> noted, CancellationToken cancellationToken)
+        string group, Dictionary<string, ConfigEntry> theirs, List<string> noted, CancellationToken cancellationToken)
     {
         if (theirs.Count + noted.Count == 0)
         {
@@ -126,7 +127,10 @@ internal sealed class GroupConfigSync(MirrorLink link, Func<string, bool> isCopy
             .ConfigureAwait(false));
         return
         [
-            .. theirs.Except(ours).Select(config => new ConfigChange(config.Key, ConfigChangeKind.Set, config.Value)),
+            // With the mirror as its author, a dead letter topic would get records that its real author may not read.
+            .. from config in theirs.Values
+               where config.Value != ours.GetValueOrDefault(config.Name)?.Value
+               select new ConfigChange(config.Name, ConfigChangeKind.Set, config.Value) { SetBy = config.SetBy ?? "" },
             .. noted.Except(theirs.Keys).Select(name => new ConfigChange(name, ConfigChangeKind.Delete, null)),
         ];
     }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using FastLog.Configs;
 using FastLog.Metadata.Credentials;
 using FastLog.Metadata.Images;
@@ -46,7 +47,8 @@ public sealed record ClusterSettings(
         from resource in image.Configs
         from config in resource.Value
         where config.Key != TieringConfig.ClaimKey
-        select new SavedConfig(resource.Key, config.Key, config.Value);
+        select new SavedConfig(
+            resource.Key, config.Key, config.Value, image.ConfigAuthorOf(resource.Key, config.Key));
 
     // An unknown key may be a secret. Listeners, key stores, cordons and throttles do not fit another machine.
     private static bool IsSaved(SavedConfig config) => config.Resource.Type != ConfigResourceType.Broker
@@ -63,7 +65,12 @@ public sealed record ClusterSettings(
 /// <param name="Resource">What it is set on.</param>
 /// <param name="Name">Its key.</param>
 /// <param name="Value">Its value.</param>
-public sealed record SavedConfig(ConfigResource Resource, string Name, string Value);
+/// <param name="SetBy">Its <see cref="ConfigAuthor"/>, if it has one.</param>
+public sealed record SavedConfig(
+    ConfigResource Resource,
+    string Name,
+    string Value,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? SetBy = null);
 
 /// <summary>One limit of a <see cref="QuotaEntity"/>.</summary>
 /// <param name="User">The entity's user.</param>

@@ -4,6 +4,7 @@ using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security;
 using FastLog.Security.Authorization;
+using FastLog.Storage;
 
 namespace FastLog.Broker.Tests.Authorization;
 
@@ -21,12 +22,15 @@ public sealed class GuardedBroker : IAsyncLifetime
 
     internal TestBroker Broker => _broker;
 
+    internal RecordingLogger Log { get; } = new();
+
     /// <summary>A super user's connection.</summary>
     internal TestClient Admin => _admin;
 
     public async ValueTask InitializeAsync()
     {
-        _broker = await TestBroker.StartAsync(
+        string[] properties =
+        [
             $"listeners={Clients}://127.0.0.1:0,{Controller}://127.0.0.1:0",
             $"controller.listener.names={Controller}",
             "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
@@ -35,7 +39,9 @@ public sealed class GuardedBroker : IAsyncLifetime
             "transaction.state.log.num.partitions=1",
             "share.coordinator.state.topic.num.partitions=1",
             "group.initial.rebalance.delay.ms=0",
-            "delegation.token.secret.key=only-for-tests");
+            "delegation.token.secret.key=only-for-tests",
+        ];
+        _broker = await TestBroker.StartAsync(new PosixFileSystem(), _ => properties, log: Log);
         _admin = _broker.Connect();
     }
 

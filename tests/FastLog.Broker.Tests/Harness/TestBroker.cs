@@ -30,9 +30,14 @@ internal sealed class TestBroker : IAsyncDisposable
 
     /// <summary>Starts a broker on any disk, with properties that may name its directory.</summary>
     public static async Task<TestBroker> StartAsync(
-        IFileSystem files, Func<string, string[]> overrides, TimeProvider? time = null, long? heapBytes = null)
+        IFileSystem files,
+        Func<string, string[]> overrides,
+        TimeProvider? time = null,
+        long? heapBytes = null,
+        RecordingLogger? log = null)
     {
         var options = new NodeHostOptions { Files = files, Time = time ?? TimeProvider.System, HeapBytes = heapBytes };
+        options = log is null ? options : options with { Loggers = log };
         var scratch = new ScratchDirectory(isInMemory: true);
         var host = await NodeHost.StartAsync(
             scratch.Path, [ScratchDirectory.SmallJournal, .. overrides(scratch.Path)], options);

@@ -72,6 +72,12 @@ internal sealed class FactFinder(AdminClient admin, Attendance attendance, Cance
             }
         }
 
+        if (DeadLetterChecks.Apply(facts.Configs))
+        {
+            var unsigned = await TryAsync(admin.ListGroupsWithoutAuthorAsync(cancellationToken)).ConfigureAwait(false);
+            checks.AddRange(DeadLetterChecks.Of(unsigned));
+        }
+
         var groups = GroupChecks.ReadAsync(admin, cancellationToken);
         checks.AddRange(await AskAsync(GroupChecks.Name, groups).ConfigureAwait(false) ?? []);
         return facts with { Checks = checks };

@@ -107,7 +107,10 @@ internal sealed class SettingsRestore(RestoreJob job, NewBrokers brokers)
                 resource.Select(config => KeyValuePair.Create(config.Name, config.Value)));
             report.Notes.AddRange(notes.Select(note => $"{name} {note}"));
             var missing = values.ExceptBy(own.Select(config => config.Name), config => config.Key)
-                .Select(config => new ConfigChange(config.Key, ConfigChangeKind.Set, config.Value))
+                .Select(config => new ConfigChange(config.Key, ConfigChangeKind.Set, config.Value)
+                {
+                    SetBy = resource.FirstOrDefault(saved => saved.Name == config.Key)?.SetBy ?? "",
+                })
                 .ToList();
             await report.AddAsync(
                 missing.Count,
