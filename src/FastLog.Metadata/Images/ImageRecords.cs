@@ -37,6 +37,7 @@ public static class ImageRecords
         Add(records, MirrorRecords.Of(image));
         Add(records, image.Deletions.All.SelectMany(deletion =>
             DeletionRecords.Of(deletion, deletion.Topic is { } topic ? Of(topic) : [])));
+        Add(records, DeletionRecords.OfAcls(image));
         Add(records, image.Changes.All.Select(change => change.ToRecord()));
         return records;
     }
