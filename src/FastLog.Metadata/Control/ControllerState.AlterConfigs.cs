@@ -91,8 +91,8 @@ public sealed partial class ControllerState
             return invalid;
         }
         var hasDefaultMinimum = KeepDefaultMinimum(image, alteration, after);
-        if ((CheckMinIsr(image, resource, after)
-            ?? new PolicyCheck(_options, image).OfConfigs(resource, rules.Current, after)) is { } refusal)
+        var policy = new PolicyCheck(_options, image);
+        if ((CheckMinIsr(image, resource, after) ?? policy.OfConfigs(resource, rules.Current, after)) is { } refusal)
         {
             return refusal;
         }
@@ -100,7 +100,9 @@ public sealed partial class ControllerState
         MarkChosenMinimum(image, alteration, changes, after);
         MarkDefaultMinimum(image, resource, hasDefaultMinimum, changes, after.GetValueOrDefault(ReplicaKeys.Minimum));
         MarkAuthors(image, alteration, changes, after);
-        return null;
+        return resource == ConfigResource.AllBrokers && changes.Exists(change => change.IsChosen)
+            ? policy.OfChosenMinimum(after)
+            : null;
     }
 
     /// <summary>Whether the cluster stores a min.insync.replicas here by itself, and does not mark it as a default.

@@ -48,8 +48,8 @@ public sealed partial class ControllerState
         var change = rules.Change(wanted.Partition);
         var refusal = wanted.BrokerIds is { } target
             ? Begin(image, partition, target, directories, change, wanted.KeepsReplicationFactor)
-                ?? new PolicyCheck(_options, image)
-                    .OfReplicas(topic.Name, partition.TargetReplicasCount, target.Count)
+                ?? new PolicyCheck(_options, image).OfReplicas(
+                    topic.Name, partition.TargetReplicas.Count(id => image.FindBroker(id) is not null), target.Count)
             : Cancel(wanted, partition, rules, change);
         if (refusal is null)
         {

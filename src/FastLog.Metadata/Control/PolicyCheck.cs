@@ -65,6 +65,23 @@ internal sealed class PolicyCheck(ControllerOptions options, MetadataImage image
             StoredBrokerConfig.Read(options.Config.Given, forAll, own);
     }
 
+    /// <summary>Topics give up a default minimum for one that is chosen for all brokers, even for the 1 that all
+    /// brokers have already.</summary>
+    /// <param name="after">What is stored for all brokers after the choice.</param>
+    public Refusal? OfChosenMinimum(IReadOnlyDictionary<string, string> after)
+    {
+        var broker = StoredBrokerConfig.Read(options.Config.Given, after, TopicImage.NoOverrides);
+        var (rules, chosen) = (broker.TopicPolicy, broker.TopicDefaults);
+        var topic = image.Topics.FirstOrDefault(one =>
+            one.HasDefaultMinimum && one.Overrides.ContainsKey(ReplicaKeys.Minimum) && !IsSpared(one.Name, rules));
+        return topic is null ? null : RefuseDefault(topic, rules.CheckConfigs(
+            chosen with { InsyncReplicasMin = InForce(topic.Overrides).InsyncReplicasMin }, chosen));
+    }
+
+    private static Refusal? RefuseDefault(TopicImage topic, string? broken) => broken is null
+        ? null
+        : new(ErrorCode.PolicyViolation, $"With this default, topic '{topic.Name}' would break the rule {broken}.");
+
     private static bool IsSpared(string topic, TopicPolicy rules) =>
         SystemTopic.Find(topic) is not null || rules.Exempts(topic);
 
@@ -97,9 +114,7 @@ internal sealed class PolicyCheck(ControllerOptions options, MetadataImage image
         {
             if (rules.CheckConfigs(SettingsOf(topic, before), SettingsOf(topic, after)) is { } broken)
             {
-                return new(
-                    ErrorCode.PolicyViolation,
-                    $"With this default, topic '{topic.Name}' would break the rule {broken}.");
+                return RefuseDefault(topic, broken);
             }
         }
 

@@ -14,6 +14,7 @@ internal sealed class ReplicaDefaults(ControllerOptions options, MetadataImage i
 
     private readonly BrokerImage[] _brokers = image.Brokers.ToArray();
     private readonly Dictionary<string, int?> _inFiles = [];
+    private Lazy<int?>? _inPlaceOfBrokers;
 
     /// <summary>The brokers that may get a replica of a new topic. One that is down counts, as it will be back.
     /// </summary>
@@ -60,7 +61,7 @@ internal sealed class ReplicaDefaults(ControllerOptions options, MetadataImage i
     public string? MinimumOf(string topic) => Text(
         !KnowsFiles ? null
         : SystemTopic.Find(topic) is { GetsOwnMinimum: true } system ? InFiles(system.MinimumKey) ?? UsualMinimum
-        : MinimumInPlaceOfBrokers());
+        : (_inPlaceOfBrokers ??= new(MinimumInPlaceOfBrokers)).Value);
 
     /// <summary>The minimum that is stored for a topic when a request removes the one that is stored now.</summary>
     public string? MinimumAfterRemoval(TopicImage topic) =>
@@ -90,10 +91,12 @@ internal sealed class ReplicaDefaults(ControllerOptions options, MetadataImage i
         }
 
         var isOpen = stored is null ? topic.HasDefaultMinimum || system is not null : isFromBrokers && stored == "1";
-        return isOpen && topic.Partitions.ToArray().All(HasThreeInSync) ? MinimumOf(topic.Name) ?? stored : stored;
+        return isOpen && topic.Partitions.ToArray().All(HasThree) ? MinimumOf(topic.Name) ?? stored : stored;
 
-        static bool HasThreeInSync(PartitionImage partition) =>
-            Math.Min(partition.Isr.Length, partition.TargetReplicasCount) >= UsualFactor;
+        // A default that comes back after a value for all brokers is removed must not wait for a broker that is down.
+        bool HasThree(PartitionImage partition) => UsualFactor <= Math.Min(
+            topic.HasDefaultMinimum ? partition.ReplicationFactor : partition.Isr.Length,
+            partition.TargetReplicasCount);
     }
 
     /// <summary>The highest value of a key in the files of this node and of all brokers; null if none sets it.

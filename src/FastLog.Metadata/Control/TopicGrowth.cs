@@ -19,11 +19,12 @@ internal sealed class TopicGrowth(ControllerOptions options, MetadataImage image
     {
         List<PartitionReassignment> additions = [];
         Dictionary<int, int>? ofTopic = null;
-        for (var index = 0; index < topic.PartitionsCount; index++)
+        for (var index = 0; factor > 0 && index < topic.PartitionsCount; index++)
         {
             var partition = topic.Partitions[index];
             if (partition.Replicas.Count(IsRegistered) >= factor
-                || partition is not { AddingReplicas: [], RemovingReplicas: [], Leader: not PartitionImage.NoLeader }
+                || partition.Leader == PartitionImage.NoLeader
+                || IsBeingMoved(partition)
                 || Open.Keys.All(broker => partition.HasReplica(broker.Id)))
             {
                 continue;
@@ -62,6 +63,11 @@ internal sealed class TopicGrowth(ControllerOptions options, MetadataImage image
                 ofTopic.GetValueOrDefault(broker.Id),
                 Open[broker]));
     }
+
+    // Copying to a broker that was unregistered would never end, so it is begun again unless somebody is moving away.
+    private bool IsBeingMoved(PartitionImage partition) =>
+        partition is not { AddingReplicas: [], RemovingReplicas: [] }
+        && (partition.TargetReplicas.All(IsRegistered) || partition.RemovingReplicas.Any(IsRegistered));
 
     // A broker that was unregistered stays among the replicas, but holds nothing any more.
     private bool IsRegistered(int brokerId) => image.FindBroker(brokerId) is not null;

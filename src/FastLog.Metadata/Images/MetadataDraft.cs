@@ -93,7 +93,7 @@ public sealed class MetadataDraft
                 FindTopic(partition.TopicId).Apply(partition);
                 break;
             case PartitionChangeRecord change:
-                _removedReplicas.AddRange(FindTopic(change.TopicId).Apply(change)
+                _removedReplicas.AddRange(FindTopic(change.TopicId).Apply(change, IsRegistered)
                     .Select(brokerId => new RemovedReplica(change.TopicId, change.PartitionId, brokerId)));
                 break;
             case RemoveTopicRecord removed:
@@ -207,6 +207,9 @@ public sealed class MetadataDraft
 
     private SortedDictionary<int, ControllerImage> ChangeControllers() =>
         _controllers ??= new(_before.Controllers.ToDictionary(known => known.Id));
+
+    private bool IsRegistered(int brokerId) =>
+        _brokers?.ContainsKey(brokerId) ?? _before.FindBroker(brokerId) is not null;
 
     private KeptRecords KeptSoFar()
     {

@@ -63,6 +63,9 @@ public sealed record PartitionImage
     /// <summary>How many replicas there are without those that a reassignment is still adding.</summary>
     public int ReplicationFactor => Replicas.Length - AddingReplicas.Length;
 
+    /// <summary>The replicas that there will be when a reassignment is complete.</summary>
+    public IEnumerable<int> TargetReplicas => Replicas.Except(RemovingReplicas);
+
     /// <summary>How many replicas there will be when a reassignment is complete.</summary>
     public int TargetReplicasCount => Replicas.Length - RemovingReplicas.Length;
 

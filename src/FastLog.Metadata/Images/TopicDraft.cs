@@ -56,15 +56,23 @@ internal sealed class TopicDraft
     }
 
     /// <returns>The brokers that are no replicas any more.</returns>
-    public IEnumerable<int> Apply(PartitionChangeRecord record)
+    public IEnumerable<int> Apply(PartitionChangeRecord record, Func<int, bool> isRegistered)
     {
         Invariant.Check(
             record.PartitionId >= 0 && record.PartitionId < _partitions.Count, "a changed partition exists");
         var before = _partitions[record.PartitionId];
         var after = _partitions[record.PartitionId] = PartitionRecords.Change(before, record);
-        // Whoever takes replicas away, or cancels their copying, has chosen a number.
-        _hasDefaultFactor &= after.TargetReplicasCount >= before.TargetReplicasCount;
+        if (_hasDefaultFactor && (record.Replicas ?? record.RemovingReplicas) is not null)
+        {
+            // Whoever takes replicas away, or cancels their copying, has chosen a number. Those of unregistered brokers
+            // count last: to put one replica in the place of two of them is to add one.
+            _hasDefaultFactor = CountsOf(after).CompareTo(CountsOf(before)) >= 0;
+        }
+
         return record.Replicas is null ? [] : before.Replicas.Except(record.Replicas);
+
+        (int Registered, int All) CountsOf(PartitionImage partition) =>
+            (partition.TargetReplicas.Count(isRegistered), partition.TargetReplicasCount);
     }
 
     public void Apply(ConfigRecord record)

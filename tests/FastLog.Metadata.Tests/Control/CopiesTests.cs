@@ -402,6 +402,90 @@ public sealed class CopiesTests
                 .OrderBy(count => count.Key).Select(count => count.Value));
     }
 
+    [Theory]
+    [InlineData("1")]
+    [InlineData("3")]
+    public void Two_unregistered_brokers_are_replaced_by_two_that_join_one_after_the_other(string rule)
+    {
+        _cluster = new(brokers: 3);
+        Create("t");
+        Set(ConfigResource.AllBrokers, "topic.rules.min.replicas", rule);
+        Unregister(2, 3);
+
+        foreach (var id in new[] { 4, 5 })
+        {
+            _cluster.StartBroker(id);
+            Assert.True(Grow());
+            CatchUp("t");
+        }
+
+        Assert.False(Grow());
+        Assert.Equal([1, 4, 5], _cluster.Image.FindPartition("t", 0)!.Replicas);
+    }
+
+    [Fact]
+    public void A_broker_that_is_unregistered_while_it_copies_is_replaced()
+    {
+        Create("t");
+        _cluster.StartBroker(2);
+        Assert.True(Grow());
+        Unregister(2);
+        _cluster.StartBroker(3);
+
+        Assert.True(Grow());
+        Assert.False(Grow());
+        CatchUp("t");
+
+        Assert.Equal([1, 3], _cluster.Image.FindPartition("t", 0)!.Replicas);
+        Assert.True(_cluster.Image.FindTopic("t")!.HasDefaultFactor);
+    }
+
+    [Fact]
+    public void A_replacement_that_is_cancelled_does_not_begin_again()
+    {
+        _cluster = new(brokers: 3);
+        Create("t");
+        Unregister(3);
+        _cluster.StartBroker(4);
+        Assert.True(Grow());
+
+        _cluster.Apply(_cluster.State.AlterReassignments(_cluster.Image, [new("t", 0, null)]).Records);
+
+        Assert.False(Grow());
+    }
+
+    [Fact]
+    public void A_default_minimum_comes_back_although_a_broker_is_down()
+    {
+        _cluster = new(brokers: 2);
+        _cluster.RegisterFenced(3);
+        Set(ConfigResource.AllBrokers, Minimum, "2");
+        Assert.Equal((3, null), Create("t"));
+
+        _cluster.Alter(new ConfigAlteration(ConfigResource.AllBrokers, [], ReplacesAll: true));
+
+        Assert.True(Grow());
+        Assert.Equal((3, "2"), CopiesOf("t"));
+    }
+
+    [Theory]
+    [InlineData("other", ErrorCode.PolicyViolation, "2")]
+    [InlineData("t", ErrorCode.None, null)]
+    public void A_1_for_all_brokers_takes_no_default_minimum_below_a_rule(string exempt, ErrorCode error, string? left)
+    {
+        _cluster = new(brokers: 3);
+        StoreOneForAllBrokers();
+        Set(ConfigResource.AllBrokers, "topic.rules.min.insync.replicas", "2");
+        Set(ConfigResource.AllBrokers, "topic.rules.exempt.pattern", exempt);
+        Create("t");
+
+        var result = _cluster.Alter(
+            new ConfigAlteration(ConfigResource.AllBrokers, [new(Minimum, ConfigOperationKind.Set, "1")], false));
+        Grow();
+
+        Assert.Equal((error, (3, left)), (result.Error, CopiesOf("t")));
+    }
+
     private static ControllerOptions OptionsOf(string line) => ControllerOptions.From(
         new LiveBrokerConfig(BrokerConfig.Parse(ServerProperties.Parse(line), "localhost").Config));
 
@@ -413,6 +497,14 @@ public sealed class CopiesTests
             {
                 Features = [.. broker.Features, .. ReplicaKeys.FeaturesOf(OptionsOf(line).Config.Given)],
             });
+        }
+    }
+
+    private void Unregister(params int[] ids)
+    {
+        foreach (var id in ids)
+        {
+            _cluster.Apply(_cluster.State.UnregisterBroker(_cluster.Image, id, runningId: 1).Records);
         }
     }
 
