@@ -51,9 +51,9 @@ internal sealed class GroupConfigSync(MirrorLink link, Func<string, bool> isCopy
                 return;
             }
 
-            var changes = await FindChangesAsync(group.Id, theirs, [.. noted[group.Id]], cancellationToken)
+            var (changes, authors) = await FindChangesAsync(group.Id, theirs, [.. noted[group.Id]], cancellationToken)
                 .ConfigureAwait(false);
-            if (changes.Count == 0)
+            if (changes.Count + authors.Count == 0)
             {
                 return;
             }
@@ -62,6 +62,13 @@ internal sealed class GroupConfigSync(MirrorLink link, Func<string, bool> isCopy
             var isOwn = here.Find(group.Id) is { } listed && own.Overlaps(
                 TopicsOf(await GroupPositions.ReadAsync(link.Here, listed, cancellationToken).ConfigureAwait(false)));
             changes.ForEach(change => found.Enqueue(Judge(group.Id, change, topics, isOwn, own)));
+
+            // Where the mirror may not set the value, its author here is right as well.
+            foreach (var repair in authors.Select(one => Judge(group.Id, one, topics, isOwn, own)).OfType<Repair>())
+            {
+                var text = $"{repair.Change.SetBy} has set {repair.Change.Name} of group {group.Id} only at the source";
+                found.Enqueue(new Repair(text, group.Id, repair.Change, topics));
+            }
         }
 
         async Task<List<Difference>> ApplyAsync()
@@ -115,24 +122,31 @@ internal sealed class GroupConfigSync(MirrorLink link, Func<string, bool> isCopy
     }
 
     // Only what the mirror has set is removed. The operator may have given a queue from Kafka a dead letter topic here.
-    private async Task<List<ConfigChange>> FindChangesAsync(
+    private async Task<(List<ConfigChange> Values, List<ConfigChange> Authors)> FindChangesAsync(
         string group, Dictionary<string, ConfigEntry> theirs, List<string> noted, CancellationToken cancellationToken)
     {
         if (theirs.Count + noted.Count == 0)
         {
-            return [];
+            return ([], []);
         }
 
         var ours = SetIn(await link.Here.DescribeConfigsAsync(ConfigResourceType.Group, group, cancellationToken)
             .ConfigureAwait(false));
-        return
-        [
-            // With the mirror as its author, a dead letter topic would get records that its real author may not read.
-            .. from config in theirs.Values
-               where config.Value != ours.GetValueOrDefault(config.Name)?.Value
-               select new ConfigChange(config.Name, ConfigChangeKind.Set, config.Value) { SetBy = config.SetBy ?? "" },
-            .. noted.Except(theirs.Keys).Select(name => new ConfigChange(name, ConfigChangeKind.Delete, null)),
-        ];
+        var byIsSame = theirs.Values.ToLookup(config => config.Value == ours.GetValueOrDefault(config.Name)?.Value);
+        return (
+            [
+                .. byIsSame[false].Select(Copy),
+                .. noted.Except(theirs.Keys).Select(name => new ConfigChange(name, ConfigChangeKind.Delete, null)),
+            ],
+            [.. byIsSame[true].Where(HasNewAuthor).Select(Copy)]);
+
+        // With the mirror as its author, a dead letter topic would get records that its real author may not read.
+        static ConfigChange Copy(ConfigEntry config) =>
+            new(config.Name, ConfigChangeKind.Set, config.Value) { SetBy = config.SetBy ?? "" };
+
+        // Somebody has set it again at the source, for example because its author is about to lose their rights.
+        bool HasNewAuthor(ConfigEntry config) => noted.Contains(config.Name)
+            && config.SetBy is { Length: > 0 } && ours[config.Name].SetBy is { } author && author != config.SetBy;
     }
 
     /// <summary>The topics here that no mirror copies from the same source, switched ones too.</summary>

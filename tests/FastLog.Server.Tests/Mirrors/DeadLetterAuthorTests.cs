@@ -23,6 +23,11 @@ public sealed class DeadLetterAuthorTests : TwoSites
 
         Assert.Equal(("dead", "User:shop@10.0.0.7"), await ConfigAsync());
         Assert.Null(await AdviceAsync());
+
+        await SetAsync(Source, "User:heir@10.0.0.8");
+        await Here.UntilComparedAsync();
+
+        Assert.Equal(("dead", "User:heir@10.0.0.8"), await ConfigAsync());
     }
 
     [Fact]
