@@ -26,7 +26,8 @@ internal sealed class ChangeDescriber(MetadataImage image, Author author)
     public List<Change> Describe(IEnumerable<MetadataRecord> records)
     {
         var all = records.Select(one => one.Record).ToList();
-        if (all.OfType<NoOpRecord>().SelectMany(one => one.Deletions).FirstOrDefault() is { } deletion)
+        if (!all.OfType<RemoveTopicRecord>().Any()
+            && all.OfType<NoOpRecord>().SelectMany(one => one.Deletions).FirstOrDefault() is { } deletion)
         {
             return OfDeletedTopic(deletion, all.OfType<TopicRecord>().FirstOrDefault()?.Name);
         }

@@ -49,6 +49,12 @@ public sealed partial class ControllerState
             }
             RetireSnapshots(records, image, found.Id);
             records.Add(RecordVersions.Versioned(removal));
+            if (topic.IsPurged)
+            {
+                var ids = image.Deletions.AllIdsOf(found.Id);
+                records.AddRange(ids.Select(id => RecordVersions.Versioned(DeletionRecords.Purge(id))));
+            }
+
             // After the removal, so that a topic that is kept still has its folder.
             if (found.Remote is { Folder: var folder })
             {

@@ -64,8 +64,13 @@ internal static class DeletionRecords
             ? new Deletion(data.TopicId, name, data.DeletedMs, data.ExpiresMs) { Topic = unwrapped }
             : deletions.Find(data.TopicId);
 
+        if (data.IsPurged)
+        {
+            return deletions.AfterPurge(data.TopicId);
+        }
+
         // This node may have started from a snapshot that an earlier release wrote without the deletion.
-        if (deletion is null || data.IsPurged)
+        if (deletion is null)
         {
             return deletions.Without(data.TopicId);
         }

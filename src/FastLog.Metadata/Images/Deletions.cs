@@ -6,13 +6,18 @@ namespace FastLog.Metadata.Images;
 /// until one of them changes.</summary>
 public sealed class Deletions
 {
+    /// <summary>How many purged ids are remembered. Beyond that the oldest are forgotten.</summary>
+    internal const int PurgedIdsMax = 10_000;
+
     private readonly ImmutableSortedDictionary<Guid, Deletion> _byId;
     private readonly ImmutableDictionary<Guid, Guid> _idsByHeir;
 
-    private Deletions(ImmutableSortedDictionary<Guid, Deletion> byId, ImmutableDictionary<Guid, Guid> idsByHeir) =>
-        (_byId, _idsByHeir) = (byId, idsByHeir);
+    private Deletions(
+        ImmutableSortedDictionary<Guid, Deletion> byId,
+        ImmutableDictionary<Guid, Guid> idsByHeir,
+        ImmutableList<Guid> purgedIds) => (_byId, _idsByHeir, PurgedIds) = (byId, idsByHeir, purgedIds);
 
-    public static Deletions None { get; } = new(ImmutableSortedDictionary<Guid, Deletion>.Empty, []);
+    public static Deletions None { get; } = new(ImmutableSortedDictionary<Guid, Deletion>.Empty, [], []);
 
     /// <summary>What nodes announce that keep deleted topics. No cluster has a level of it.</summary>
     public static SupportedFeature Feature { get; } = new("fastlog.undelete", 0, 1);
@@ -28,6 +33,9 @@ public sealed class Deletions
 
     /// <summary>All of them by the names that they had.</summary>
     public ILookup<string, Deletion> ByName => field ??= All.ToLookup(one => one.Name, StringComparer.Ordinal);
+
+    /// <summary>The ids that were last purged, the oldest first.</summary>
+    internal ImmutableList<Guid> PurgedIds { get; }
 
     /// <summary>Whether a node with these features keeps deleted topics.</summary>
     public static bool AreKeptBy(IEnumerable<SupportedFeature> features) =>
@@ -51,14 +59,25 @@ public sealed class Deletions
 
     internal Deletions With(Deletion deletion) => new(
         _byId.SetItem(deletion.Id, deletion),
-        deletion.Topic is null ? _idsByHeir.SetItem(deletion.HeirId, deletion.Id) : _idsByHeir);
+        deletion.Topic is null ? _idsByHeir.SetItem(deletion.HeirId, deletion.Id) : _idsByHeir,
+        PurgedIds);
 
     /// <summary>A topic is gone for good, and with it all that it was restored from.</summary>
     internal Deletions Without(Guid topicId)
     {
-        Guid[] ids = [topicId, .. Before(topicId).Select(one => one.Id)];
-        return ids.Any(_byId.ContainsKey) ? new(_byId.RemoveRange(ids), _idsByHeir.RemoveRange(ids)) : this;
+        var ids = AllIdsOf(topicId);
+        return ids.Any(_byId.ContainsKey) ? new(_byId.RemoveRange(ids), _idsByHeir.RemoveRange(ids), PurgedIds) : this;
     }
+
+    /// <summary>The same, and its ids are remembered: a broker may hear of the purge only through a snapshot.</summary>
+    internal Deletions AfterPurge(Guid topicId)
+    {
+        var (rest, ids) = (Without(topicId), PurgedIds.AddRange(AllIdsOf(topicId)));
+        return new(rest._byId, rest._idsByHeir, ids.RemoveRange(0, Math.Max(0, ids.Count - PurgedIdsMax)));
+    }
+
+    /// <summary>A topic's id, and those that it had before its restores.</summary>
+    internal Guid[] AllIdsOf(Guid topicId) => [topicId, .. Before(topicId).Select(one => one.Id)];
 
     /// <summary>A node has registered. One that does not keep deleted topics erases its logs and objects of them.
     /// </summary>

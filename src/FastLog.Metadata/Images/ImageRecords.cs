@@ -35,6 +35,7 @@ public static class ImageRecords
         Add(records, image.Kept.All.Where(record => record is not ClientQuotaRecord));
         Add(records, RemoteRecords.Of(image));
         Add(records, MirrorRecords.Of(image));
+        Add(records, image.PurgedTopicIds.Select(DeletionRecords.Purge));
         Add(records, image.Deletions.All.SelectMany(deletion =>
             DeletionRecords.Of(deletion, deletion.Topic is { } topic ? Of(topic) : [])));
         Add(records, DeletionRecords.OfAcls(image));

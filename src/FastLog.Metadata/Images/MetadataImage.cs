@@ -75,6 +75,11 @@ public sealed class MetadataImage
     /// <summary>The deleted topics that can be restored, or have been.</summary>
     public Deletions Deletions { get; init; } = Deletions.None;
 
+    /// <summary>The ids of the topics that were last purged, so that nothing of them is to stay on any disk. A topic
+    /// that is back after a loss of metadata is not among them.</summary>
+    public IEnumerable<Guid> PurgedTopicIds =>
+        Deletions.PurgedIds.Where(id => FindTopic(id) is null && Deletions.Find(id) is null);
+
     /// <summary>The mirrors of other clusters, by their ids.</summary>
     public ImmutableSortedDictionary<Guid, MirrorImage> Mirrors { get; init; } =
         ImmutableSortedDictionary<Guid, MirrorImage>.Empty;

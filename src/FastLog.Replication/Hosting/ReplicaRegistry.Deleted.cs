@@ -14,6 +14,9 @@ public sealed partial class ReplicaRegistry
 {
     private readonly ConcurrentDictionary<Guid, long> _restoringUntilMs = new();
 
+    /// <inheritdoc cref="MetadataImage.PurgedTopicIds"/>
+    internal IEnumerable<Guid> PurgedTopicIds => Volatile.Read(ref _image)?.PurgedTopicIds ?? [];
+
     /// <summary>Whether a restore of this deleted topic has lately begun. Other brokers may already serve it.</summary>
     public bool IsBeingRestored(Guid topicId) => _restoringUntilMs.TryGetValue(topicId, out var ms) && NowMs < ms;
 

@@ -57,6 +57,7 @@ public sealed partial class ReplicaRegistry
             }
         }
 
+        _removedBeforeOpen.UnionWith(image.PurgedTopicIds);
         _store.Load(
             (partition, topicId) => FateOf(image, partition, topicId),
             partition => image.FindTopic(partition.Topic)?.FindPartition(partition.Partition)?.DirectoryOf(_nodeId)

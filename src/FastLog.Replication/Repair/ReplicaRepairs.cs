@@ -114,9 +114,11 @@ public sealed class ReplicaRepairs : IAsyncDisposable
     {
         if (!directory.IsOffline)
         {
-            await directory.Disk
-                .RunAsync(DiskClass.Maintenance, () => directory.Strays.Reclaim(FindCommitted, cancellation))
-                .ConfigureAwait(false);
+            await directory.Disk.RunAsync(DiskClass.Maintenance, () =>
+            {
+                directory.Strays.Erase(_replicas.PurgedTopicIds);
+                directory.Strays.Reclaim(FindCommitted, cancellation);
+            }).ConfigureAwait(false);
         }
 
         return LooksPerReclaim * CalmLookMs;

@@ -88,7 +88,7 @@ internal sealed class DirectoryRepair(LogDirectory directory, DirectoryResources
     private void SetAsideFrom(TopicPartition partition, Guid topicId, long offset)
     {
         var store = new SegmentStore(resources, directory.PathOf(partition));
-        var stray = new StrayFolder(_files, store.Directory, partition);
+        var stray = new StrayFolder(_files, store.Directory, partition, topicId);
         directory.Space.UseReserve(() => new PartitionMetadataFile(_files, stray.FolderPath).Write(topicId));
         _logger.LogWarning(
             "{Partition}: the data removed from its damaged log is kept in {Stray}", partition, stray.FolderPath);

@@ -113,7 +113,7 @@ public sealed partial class LogDirectory
     /// <exception cref="DiskException">The directory failed and is offline.</exception>
     public string SetAside(TopicPartition partition)
     {
-        var stray = StrayFolder.NewName(partition);
+        var stray = StrayFolder.NewName(partition, _unopened.GetValueOrDefault(partition) ?? Guid.Empty);
         try
         {
             lock (LockOf(partition))

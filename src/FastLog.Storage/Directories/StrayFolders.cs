@@ -8,6 +8,7 @@ public sealed class StrayFolders
     private readonly IFileSystem _files;
     private readonly string _root;
     private readonly ILogger _logger;
+    private readonly HashSet<string> _undeletable = [];
     private Dictionary<string, StrayComparison> _comparisons = [];
 
     internal StrayFolders(IFileSystem files, string root, ILogger logger) =>
@@ -60,6 +61,36 @@ public sealed class StrayFolders
         }
     }
 
+    /// <summary>Deletes the folders of purged topics. A folder that does not tell its topic's id stays.</summary>
+    public void Erase(IEnumerable<Guid> topicIds)
+    {
+        var marks = new Lazy<HashSet<string>>(() => [.. topicIds.Select(StrayFolder.MarkOf)]);
+        foreach (var folder in ListFolders())
+        {
+            // Until its log is deleted, a repair may be writing to the folder.
+            if (!marks.Value.Contains(ReadMark(folder) ?? StrayFolder.MarkIn(folder))
+                || (PartitionOf(folder) is { } partition
+                    && marks.Value.Contains(ReadMark(Path.Combine(_root, partition.ToString())) ?? "")))
+            {
+                continue;
+            }
+
+            try
+            {
+                _files.DeleteDirectory(folder);
+                _logger.LogInformation("Deleted the quarantined folder {Path}, because its topic was purged", folder);
+            }
+            catch (IOException failure) when (_undeletable.Add(folder))
+            {
+                _logger.LogWarning("Could not delete {Path} of a purged topic: {Problem}", folder, failure.Message);
+            }
+            catch (IOException)
+            {
+                // One warning is enough, and the next call tries again.
+            }
+        }
+    }
+
     /// <summary>What each segment that was taken from a log has from an offset on, unchecked.</summary>
     /// <param name="log">The log. Folders that do not name its topic's id are left out.</param>
     /// <param name="offset">Where a batch begins.</param>
@@ -101,15 +132,20 @@ public sealed class StrayFolders
         }
     }
 
+    private string? ReadMark(string folder) =>
+        Try(new PartitionMetadataFile(_files, folder).Read) is { } topicId ? StrayFolder.MarkOf(topicId) : null;
+
+    private IEnumerable<string> ListFolders() => (Try(() => _files.ListDirectories(_root)) ?? [])
+        .Where(name => name.EndsWith(StrayFolder.Suffix, StringComparison.Ordinal))
+        .Select(name => Path.Combine(_root, name));
+
     private List<(string Folder, string Path, long SizeInBytes)> ListSegments() =>
     [
-        .. from name in Try(() => _files.ListDirectories(_root)) ?? []
-           where name.EndsWith(StrayFolder.Suffix, StringComparison.Ordinal)
-           let folder = Path.Combine(_root, name)
+        .. from folder in ListFolders()
            from baseOffset in SegmentInventory.BasesOf(Try(() => _files.ListFiles(folder)) ?? [])
            let path = SegmentNames.PathOf(folder, baseOffset, SegmentNames.Log)
            let sizeInBytes = Try(() => _files.FileLength(path))
-           orderby Path.GetFileNameWithoutExtension(name), baseOffset, sizeInBytes
+           orderby Path.GetFileNameWithoutExtension(folder), baseOffset, sizeInBytes
            select (folder, path, sizeInBytes),
     ];
 

@@ -68,6 +68,7 @@ public sealed class DirectoryCheckpoints(string path, DirectoryResources resourc
         return new LoadRequest(RecoveryPoints[partition], LogStarts[partition], isClean)
         {
             HighWatermark = Math.Max(usesHighWatermark ? HighWatermarks[partition] : 0, JournaledEnds[partition]),
+            TopicId = topicId,
             CleanedOffset = CleanedOffsets[partition],
             AppendTimes = AppendTimes.Find(partition, topicId, RecoveryPoints[partition]),
             // Kafka and earlier releases do not note the start of every log each time it moves.

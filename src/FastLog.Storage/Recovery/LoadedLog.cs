@@ -15,6 +15,9 @@ public readonly record struct LoadRequest(
     /// <summary>No crash can have taken what lies below.</summary>
     public long PromisedEnd => Math.Max(RecoveryPoint, HighWatermark);
 
+    /// <summary>The id of its topic, for the name of a stray folder.</summary>
+    public Guid TopicId { get; init; }
+
     /// <summary>Where the last cleaning ended; 0 when none is known of.</summary>
     public long CleanedOffset { get; init; }
 

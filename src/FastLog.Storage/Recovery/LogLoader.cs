@@ -261,7 +261,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
 
         if (!file.IsZeroFrom(found.SizeInBytes, size))
         {
-            var stray = new StrayFolder(store.Files, store.Directory, partition);
+            var stray = new StrayFolder(store.Files, store.Directory, partition, request.TopicId);
             stray.Copy(file.Path, found.SizeInBytes);
             store.Logger.LogWarning(
                 "{Partition}: a copy of the log's damaged end is kept in {Stray}", partition, stray.FolderPath);

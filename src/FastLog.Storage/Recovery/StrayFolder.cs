@@ -5,22 +5,24 @@ namespace FastLog.Storage;
 /// <summary>
 /// <c>topic-partition.uuidhex-stray</c>: a folder beside the logs with segments that are served no more. They stay
 /// until the log has their records again (<see cref="StrayFolders"/>). Kafka knows the name, and passes it over too.
+/// <para>The uuid begins with the first half of the topic's id, so that a purge finds the folder.</para>
 /// </summary>
 internal sealed class StrayFolder
 {
     public const string Suffix = "-stray";
 
     private const int CopyBytes = 1024 * 1024;
+    private const int MarkChars = 16;
 
     private readonly IFileSystem _files;
     private bool _hasMoved;
 
     /// <summary>Makes an empty one beside a log's folder.</summary>
-    public StrayFolder(IFileSystem files, string logFolder, TopicPartition partition)
+    public StrayFolder(IFileSystem files, string logFolder, TopicPartition partition, Guid topicId)
     {
         _files = files;
         var root = Path.GetDirectoryName(logFolder)!;
-        FolderPath = Path.Combine(root, NewName(partition));
+        FolderPath = Path.Combine(root, NewName(partition, topicId));
         files.CreateDirectory(FolderPath);
         files.SyncDirectory(root);
     }
@@ -28,8 +30,15 @@ internal sealed class StrayFolder
     /// <summary>Where it lies.</summary>
     public string FolderPath { get; }
 
-    public static string NewName(TopicPartition partition) =>
-        DeletedDirectoryName.Of(partition, NodeEnvironment.Current.NewId(), Suffix);
+    public static string NewName(TopicPartition partition, Guid topicId) => DeletedDirectoryName.Of(
+        partition, new Guid(MarkOf(topicId) + NodeEnvironment.Current.NewId().ToString("N")[MarkChars..]), Suffix);
+
+    /// <summary>What the names of a topic's folders have in common.</summary>
+    public static string MarkOf(Guid topicId) => topicId.ToString("N")[..MarkChars];
+
+    /// <summary>The mark in a folder's name. Kafka and earlier releases have random digits there.</summary>
+    public static string MarkIn(string folder) =>
+        Path.GetExtension(folder) is { Length: > MarkChars } tail ? tail.Substring(1, MarkChars) : "";
 
     /// <summary>Takes a segment's file away from its log.</summary>
     public void Move(string path)

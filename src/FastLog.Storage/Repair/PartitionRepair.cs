@@ -214,7 +214,7 @@ public sealed class PartitionRepair
         var path = "";
         _set.RunLocked(() =>
         {
-            var stray = new StrayFolder(Store.Files, Store.Directory, _set.Partition);
+            var stray = new StrayFolder(Store.Files, Store.Directory, _set.Partition, _set.TopicId);
             foreach (var segment in Segments[Segments.FloorIndex(offset)..])
             {
                 using var held = segment.Log.Acquire();

@@ -107,7 +107,7 @@ internal sealed class PatchedSegment(SegmentSet set, LogProducers producers, Seg
             var path = set.Store.PathOf(damaged.BaseOffset, SegmentNames.Log);
             if (set.Store.Files.FileExists(path))
             {
-                var stray = new StrayFolder(set.Store.Files, set.Store.Directory, set.Partition);
+                var stray = new StrayFolder(set.Store.Files, set.Store.Directory, set.Partition, set.TopicId);
                 stray.Copy(path, 0);
                 set.Store.Logger.LogWarning(
                     "{Partition}: the damaged segment is kept in {Stray}", set.Partition, stray.FolderPath);

@@ -93,6 +93,45 @@ public sealed class UndeleteTests
         Assert.True(Image.Deletions.IsEmpty);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_snapshot_names_each_id_of_a_purged_topic(bool isAtOnce)
+    {
+        Delete();
+        var heirId = Restore("u").NewTopicId;
+        _cluster.Apply(_cluster.State
+            .DeleteTopics(Image, [new("u", Guid.Empty) { IsPurged = isAtOnce }], null, unixMs: 1, DayMs).Records);
+        Assert.Equal(isAtOnce, Image.PurgedTopicIds.Any());
+        _cluster.Apply(_cluster.State.PurgeExpired(Image, 1 + DayMs).Records);
+
+        var draft = new MetadataDraft(MetadataImage.Empty(Image.ClusterId));
+        draft.ApplySnapshot([.. MetadataCodec.Encode(ImageRecords.Of(Image)).Select(MetadataCodec.Decode)], 100, 1);
+
+        Assert.Equal([heirId, _id], draft.ToDelta().After.PurgedTopicIds);
+    }
+
+    [Fact]
+    public void Neither_a_deletion_that_is_not_kept_nor_a_topic_that_exists_counts_as_purged()
+    {
+        var otherId = _cluster.Create(new() { Name = "u" }).TopicId;
+
+        _cluster.Apply(_cluster.State.DeleteTopics(Image, [new("t", Guid.Empty)]).Records);
+        _cluster.Apply([new MetadataRecord(DeletionRecords.Purge(otherId), 0)]);
+
+        Assert.Empty(Image.PurgedTopicIds);
+    }
+
+    [Fact]
+    public void Only_the_newest_purges_are_remembered()
+    {
+        var ids = Enumerable.Range(1, Deletions.PurgedIdsMax + 1).Select(n => new Guid(n, 0, 0, new byte[8])).ToList();
+
+        _cluster.Apply([.. ids.Select(id => new MetadataRecord(DeletionRecords.Purge(id), 0))]);
+
+        Assert.Equal(ids.Skip(1), Image.PurgedTopicIds);
+    }
+
     [Fact]
     public void A_report_of_a_broker_that_has_restarted_since_restores_nothing()
     {
