@@ -50,8 +50,13 @@ public static class AclMistakes
     // Brokers refuse the other types themselves.
     private static AclOperation[] OperationsOn(AclResourceType type) =>
         type is >= AclResourceType.Topic and <= AclResourceType.User
-            ? [.. Enum.GetValues<AclOperation>().Where(one => AclOperations.Has(AclOperations.SupportedBy(type), one))]
+            ? [.. Enum.GetValues<AclOperation>().Where(one => IsAskedFor(type, one))]
             : [];
+
+    // Delete on the cluster lets a user delete any topic, although Kafka lists no such operation of a cluster.
+    private static bool IsAskedFor(AclResourceType type, AclOperation operation) =>
+        (type, operation) is (AclResourceType.Cluster, AclOperation.Delete)
+        || AclOperations.Has(AclOperations.SupportedBy(type), operation);
 
     // The prefix "team a " is how one names the group "team a billing" without "team accounts".
     private static bool IsPrefixOfWords(AclBinding acl) => acl.PatternType == AclPatternType.Prefixed

@@ -113,6 +113,24 @@ public sealed class AclMistakesTests
     }
 
     [Fact]
+    public async Task Delete_on_the_cluster_is_taken_because_it_lets_a_user_delete_topics()
+    {
+        await using var broker = await SecuredBroker.StartAsync();
+        await using var root = new AdminClient(broker.OptionsOf("root"));
+        await using var bob = new AdminClient(broker.OptionsOf("bob"));
+        var file = TeamFile.Parse("""
+            topics: [{ name: orders }]
+            acls: [{ principal: bob, resource: cluster, operations: Delete }]
+            """);
+
+        Assert.Empty((await TeamApply.RunAsync(root, file, new(), execute: true, Wait.Timeout())).Problems);
+        await bob.DeleteTopicAsync("orders");
+
+        await Wait.UntilAsync(async () => await root.ListTopicsAsync() is []);
+        Assert.NotNull(AclMistakes.Find(file.Acls[0] with { Operation = AclOperation.Write }));
+    }
+
+    [Fact]
     public async Task A_file_adds_no_such_ACL_but_keeps_and_prunes_those_that_are_stored()
     {
         await using var broker = await SecuredBroker.StartAsync();
