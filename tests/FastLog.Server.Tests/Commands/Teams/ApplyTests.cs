@@ -103,6 +103,34 @@ public sealed class ApplyTests
     }
 
     [Fact]
+    public async Task A_range_of_hosts_is_refused_before_any_change_until_the_cluster_takes_it()
+    {
+        await using var broker = await SecuredBroker.StartAsync();
+        await using var root = new AdminClient(broker.OptionsOf("root"));
+        const string Ranged = """
+            topics: [{ name: t }]
+            acls: [{ principal: bob, resource: topic, name: t, operations: Read, host: 10.0.0.0/8 }]
+            """;
+
+        await UpgradeAsync(31);
+        var refused = await ApplyAsync(root, Ranged);
+
+        Assert.Contains("metadata.version 32", Assert.Single(refused.Problems), StringComparison.Ordinal);
+        Assert.False(refused.Executed);
+        Assert.Empty(await root.ListTopicsAsync());
+
+        await UpgradeAsync(32);
+        Assert.True(await ApplyAsync(root, Ranged) is { Changes.Count: 2, Problems: [], Executed: true });
+
+        async Task UpgradeAsync(short level)
+        {
+            await root.UpdateFeaturesAsync([new("metadata.version", level)]);
+            await Wait.UntilAsync(async () => (await root.DescribeFeaturesAsync()).Features
+                .Any(feature => feature.Name == "metadata.version" && feature.FinalizedLevel == level));
+        }
+    }
+
+    [Fact]
     public async Task An_export_with_a_rule_and_an_older_topic_is_applied_whole()
     {
         await using var broker = await SecuredBroker.StartAsync();
