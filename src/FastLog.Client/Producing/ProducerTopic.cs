@@ -76,7 +76,7 @@ internal sealed class ProducerTopic
             _stickyAmong = _resources.Options.PartitionerRackAware
                 ? StickyPartitioner.LedIn(_resources.Options.ClientRack, _metadata, latest)
                 : _metadata;
-            if (_metadata.Id != before.Id)
+            if (!_metadata.HasOrHadId(before.Id))
             {
                 _resources.Options.Logger.LogWarning(
                     "topic {Topic} was deleted and recreated: records go to the new one", Name);

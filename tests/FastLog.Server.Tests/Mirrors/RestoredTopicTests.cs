@@ -79,6 +79,26 @@ public sealed class RestoredTopicTests : TwoSites
     }
 
     [Fact]
+    public async Task A_producer_goes_on_and_does_not_warn_of_a_new_topic()
+    {
+        await StartAsync();
+        var log = new RecordingLogger();
+        await using var producer = new Producer(
+            new() { BootstrapServers = Source.Address, AllowAutoCreateTopics = false, Logger = log });
+        var record = new ProducerRecord { Partition = 0, Value = "v"u8.ToArray() };
+        Assert.Equal(3, (await producer.ProduceAsync("t", record)).Offset);
+
+        var deleted = await DeleteAsync(Source);
+        var retried = producer.ProduceAsync("t", record, Wait.Timeout());
+        await Wait.UntilAsync(() => producer.LongestRetry is not null);
+        await Source.Admin.UndeleteTopicAsync(deleted);
+
+        Assert.Equal(4, (await retried).Offset);
+        Assert.Equal(5, (await producer.ProduceAsync("t", record)).Offset);
+        Assert.DoesNotContain(log.Lines, line => line.Contains("recreated", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task The_topic_does_not_look_unused()
     {
         await StartAsync();
