@@ -14,6 +14,7 @@ public sealed record TableProgress(string ClusterId, string Topic, string TopicI
 
     // Followed by a topic id. No summary has these properties, because each snapshot would repeat them.
     private const string FormerKeyPrefix = Key + ".";
+    private const string Forgotten = "forgotten";
     private const int CurrentVersion = 1;
     private const int HistoryCountMax = 16;
 
@@ -113,12 +114,13 @@ public sealed record TableProgress(string ClusterId, string Topic, string TopicI
     }
 
     /// <summary>Has the change that moves a table on to another topic id remember how far it came under this one,
-    /// since that topic may be restored later.</summary>
+    /// since that topic may be restored later. Of older topics only the id stays, so that none is written twice.
+    /// </summary>
     public TableChange KeepIn(TableChange change, TableProgress next)
     {
-        change = change.WithProperties(new Dictionary<string, string> { [FormerKeyPrefix + TopicId] = ToJson() });
-        List<string> forgotten = [.. FormerTopicIds.Except(next.FormerTopicIds).Select(id => FormerKeyPrefix + id)];
-        return forgotten.Count > 0 ? change.WithoutProperties(forgotten) : change;
+        var kept = FormerTopicIds.Except(next.FormerTopicIds).ToDictionary(id => FormerKeyPrefix + id, _ => Forgotten);
+        kept[FormerKeyPrefix + TopicId] = ToJson();
+        return change.WithProperties(kept);
     }
 
     public TableProgress With(IReadOnlyList<TableGap> gaps, long nowMs) => this with
@@ -146,10 +148,15 @@ public sealed record TableProgress(string ClusterId, string Topic, string TopicI
 
     /// <summary>How far the table came in the source before another topic had its name; null if it has none of it.
     /// </summary>
-    private TableProgress? FindFormer(TableProgress source, TableMetadata table) =>
-        source.FormerTopicIds.LastOrDefault(FormerTopicIds.Contains) is not { } id ? null
-        : table.Properties.TryGetValue(FormerKeyPrefix + id, out var text) ? Parse(text)
-        : throw new InvalidDataException(
-            $"topic {Topic} was restored, but the table does not say which of its records it has: create another "
-            + "table of the topic");
+    private TableProgress? FindFormer(TableProgress source, TableMetadata table)
+    {
+        var last = source.FormerTopicIds.LastOrDefault(id => FormerTopicIds.Contains(id) || KeptOf(id) == Forgotten);
+        return last is null ? null
+            : KeptOf(last) is { } text and not Forgotten ? Parse(text)
+            : throw new InvalidDataException(
+                $"topic {Topic} was restored, but the table does not say which of its records it has: create another "
+                + "table of the topic");
+
+        string? KeptOf(string id) => table.Properties.GetValueOrDefault(FormerKeyPrefix + id);
+    }
 }

@@ -194,18 +194,22 @@ public sealed class TableAppenderTests : IDisposable
     }
 
     [Fact]
-    public async Task A_table_keeps_the_offsets_of_only_its_last_topics()
+    public async Task A_table_keeps_the_offsets_of_its_last_topics_and_refuses_the_restore_of_an_older_one()
     {
-        var appender = await _lake.OpenAsync();
-        for (var count = 0; count < 18; count++)
+        await CommitAsync(await _lake.OpenAsync(), new TestRecord(0, []));
+        for (var count = 0; count < 17; count++)
         {
-            appender = await _lake.OpenAsync(source: TestLake.Source with { TopicId = $"{count}" });
+            var other = await _lake.OpenAsync(source: TestLake.Source with { TopicId = $"{count}" });
+            await CommitAsync(other, new TestRecord(0, []));
         }
 
-        Assert.Equal(
-            appender.Tables.Progress.FormerTopicIds.Select(id => $"fastlog.progress.{id}").Order(),
-            appender.Tables.Main.Properties.Keys
-                .Where(key => key.StartsWith("fastlog.progress.", StringComparison.Ordinal)).Order());
+        var refusal = await Assert.ThrowsAsync<InvalidDataException>(
+            () => _lake.OpenAsync(source: TestLake.Source with { TopicId = "back", FormerTopicIds = ["first"] }));
+        var restored = await _lake.OpenAsync(source: TestLake.Source with { TopicId = "too", FormerTopicIds = ["0"] });
+
+        Assert.Contains("was restored", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal("forgotten", restored.Tables.Main.Properties["fastlog.progress.first"]);
+        Assert.Equal(1, restored.Advance.PositionOf(0).Offset);
     }
 
     [Fact]
