@@ -11,6 +11,7 @@ public sealed class EditTests
     // The item "a" has the field 9, which the schema lacks, and "b" has not. Both lines have it.
     private const string AnnAndBob = "002a050a016148012a030a0162";
     private const string TwoLines = "006a0708011201784801" + "6a0708021201794802";
+    private const string TwoLinesInKg = "006a0b08011201781a026b674801" + "6a0b08021201791a026b674802";
 
     private const string Twins = "[{'type':'record','name':'A','fields':[{'name':'n','type':['int','long']},"
         + "{'name':'t','type':'string'}]},{'type':'record','name':'B','fields':[{'name':'n','type':['int','long']},"
@@ -29,7 +30,7 @@ public sealed class EditTests
         "message M { string a = 1; int32 b = 2; Part one = 4; repeated Part many = 5; repeated int32 numbers = 6; "
         + "oneof choice { string x = 7; string y = 8; } map<string, Part> named = 10; double real = 11; "
         + "uint64 large = 12; repeated Line lines = 13; } message Part { string t = 1; } "
-        + "message Line { int32 id = 1; string t = 2; }");
+        + "message Line { int32 id = 1; string t = 2; string unit = 3; }");
 
     // For each field, ways to store it that encoding its JSON would not give, with a hole for a digit to edit.
     private static readonly Dictionary<string, Func<int, string>[][]> Spellings = new()
@@ -122,6 +123,10 @@ public sealed class EditTests
         "00520a0a016112050a01784801" + "520a0a016212050a01794802",
         "{'named':{'b':{'t':'1'},'a':{'t':'2'}}}",
         "00520a0a016212050a01314802" + "520a0a016112050a01324801")]
+    [InlineData(
+        TwoLinesInKg,
+        "{'lines':[{'id':1,'t':'x','unit':'kg'},{'id':2,'t':'z','unit':'kg'}]}",
+        "006a0b08011201781a026b674801" + "6a0b080212017a1a026b674802")]
     public void Protobuf_keeps_the_fields_that_its_schema_lacks(string before, string json, string after) =>
         Assert.Equal(after, Hex(Proto.FromEditedJson(Convert.FromHexString(before), Sample.Json(json))));
 
@@ -133,6 +138,7 @@ public sealed class EditTests
     [InlineData(TwoLines, "{'lines':[{'id':3,'t':'z'},{'id':2,'t':'y'}]}")]
     [InlineData(TwoLines, "{'lines':[{'id':2,'t':'x'},{'id':3,'t':'y'}]}")]
     [InlineData(TwoLines, "{'lines':[{'id':2,'t':'y'},{'id':3,'t':'x'}]}")]
+    [InlineData(TwoLinesInKg, "{'lines':[{'id':1,'t':'x','unit':'kg'},{'id':3,'t':'z','unit':'kg'}]}")]
     [InlineData("00520a0a016112050a01784801", "{'named':{'b':{'t':'y'}}}")]
     public void Fields_that_the_schema_lacks_go_to_no_item_by_a_guess(string before, string json) => Assert.Contains(
         "unclear which edited item they belong to",

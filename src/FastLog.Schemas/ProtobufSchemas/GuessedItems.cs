@@ -33,19 +33,23 @@ internal static class GuessedItems
             .Concat(come.Count > 0 ? gone : []);
     }
 
-    /// <summary>Whether just one field has changed, or else each changed item keeps a value that only it had among
-    /// them, such as its id, and has none that only another had.</summary>
+    /// <summary>Whether each item has changed in just one field: a new one may well share a value, such as a currency,
+    /// with the one that it replaces. Several items must also each keep a value that only it had among them, such as
+    /// its id, and have none that only another had.</summary>
     private static bool AreEditedInPlace(
         List<int> places, Func<int, Dictionary<int, string>> before, Func<int, Dictionary<int, string>> after)
     {
-        if (places is [var only] && before(only).Keys.Union(after(only).Keys).Count() == 1)
+        if (places.Exists(at => CountChanged(before(at), after(at)) > 1))
         {
-            return true;
+            return false;
         }
 
         var owners = places.SelectMany(at => before(at).Values, (at, text) => (at, text))
             .ToLookup(field => field.text, field => field.at);
-        return places.TrueForAll(at => after(at).Values.Select(text => owners[text])
+        return places is [_] || places.TrueForAll(at => after(at).Values.Select(text => owners[text])
             .Where(found => found.Count() == 1).Select(found => found.First()).Distinct().SequenceEqual([at]));
     }
+
+    private static int CountChanged(Dictionary<int, string> before, Dictionary<int, string> after) => before.Keys
+        .Union(after.Keys).Count(number => before.GetValueOrDefault(number) != after.GetValueOrDefault(number));
 }
