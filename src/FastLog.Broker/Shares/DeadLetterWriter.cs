@@ -47,7 +47,7 @@ internal sealed class DeadLetterWriter(string groupId, Partition source, Coordin
         ShareGroupSettings settings, MetadataImage image, List<DeadLetter> letters)
     {
         var (topic, queue) = (settings.DeadLetterTopic, settings.DeadLetterQueue);
-        var reason = WhyForbidden(queue, image)
+        var reason = WhyForbidden(topic, queue, image)
             ?? (queue is null ? null : await PrepareAsync(topic, queue).ConfigureAwait(false));
         if (reason is not null)
         {
@@ -104,29 +104,33 @@ internal sealed class DeadLetterWriter(string groupId, Partition source, Coordin
         }
     }
 
-    /// <summary>Whoever has records copied must be allowed to read them. That is checked here and not when the config
-    /// is set, because a group can begin to read any topic later.</summary>
+    /// <summary>Whoever has records copied must be allowed to read them. That is checked for each write, because a
+    /// group can begin to read any topic later, and rights are taken away. Under Kafka's keys, the dead letter topic's
+    /// own config stands for the right to write.</summary>
     /// <returns>Why the records must not be copied, or null.</returns>
-    private string? WhyForbidden(DeadLetterQueue? queue, MetadataImage image)
+    private string? WhyForbidden(string topic, DeadLetterQueue? queue, MetadataImage image)
     {
-        string[] keys = queue is null ? [GroupConfig.DeadLetterTopicKey]
-            : queue.CopiesRecords ? [DeadLetterQueue.TopicKey, DeadLetterQueue.CopyKey]
-            : [];
-        foreach (var key in keys)
+        return queue switch
         {
-            if (image.ConfigAuthorOf(new(ConfigResourceType.Group, groupId), key) is { } author && !MayRead(author))
-            {
-                return $"{author} has set {key}, and may not read {source.Topic}. Allow that, or set the config "
-                    + "again as a user who may";
-            }
-        }
+            null => Check(GroupConfig.DeadLetterTopicKey, AclOperation.Read, source.Topic)
+                ?? Check(GroupConfig.DeadLetterTopicKey, AclOperation.Write, topic),
+            { CopiesRecords: true } => Check(DeadLetterQueue.TopicKey, AclOperation.Read, source.Topic)
+                ?? Check(DeadLetterQueue.CopyKey, AclOperation.Read, source.Topic),
+            _ => null,
+        };
 
-        return null;
+        string? Check(string key, AclOperation operation, string name) =>
+            image.ConfigAuthorOf(new(ConfigResourceType.Group, groupId), key) is { } author
+            && !IsAllowed(author, operation, name)
+                ? $"{author} has set {key}, and lacks {operation} on {name}. Allow that, or set the config again as "
+                    + "a user who has it"
+                : null;
     }
 
-    private bool MayRead(string author) => context.Authorizer is not { } authorizer
+    private bool IsAllowed(string author, AclOperation operation, string topic) =>
+        context.Authorizer is not { } authorizer
         || (ConfigAuthor.Parse(author) is var (principal, host) && AclOperations.Has(
-            authorizer.OperationsOf(new(principal, host), AclResourceType.Topic, source.Topic), AclOperation.Read));
+            authorizer.OperationsOf(new(principal, host), AclResourceType.Topic, topic), operation));
 
     /// <summary>Checks a topic by Kafka's rules, and creates it where they say so.</summary>
     /// <returns>Why it takes no letters now, or null.</returns>

@@ -110,9 +110,9 @@ public sealed record ClusterManifest(
         topic.Name,
         topic.PartitionsCount,
         (short)(topic.Partitions[0].Replicas.Length - topic.Partitions[0].AddingReplicas.Length),
-        // Throttles name brokers, and the moves that they were for end with the cluster. The new one has its defaults.
+        // Throttles name brokers, and the moves that they were for end with the cluster. The new one has the usual 2.
         Sorted(topic.Overrides.Where(pair => !pair.Key.EndsWith(".throttled.replicas", StringComparison.Ordinal)
-            && !(pair.Key == ReplicaKeys.Minimum && topic.HasDefaultMinimum))),
+            && !(pair is { Key: ReplicaKeys.Minimum, Value: "2" } && topic.HasDefaultMinimum))),
         topic.Remote?.Folder.Id,
         settings is { IsDeleted: true } ? settings.RetentionMs : -1,
         settings is { IsDeleted: true } ? settings.RetentionBytes : -1,

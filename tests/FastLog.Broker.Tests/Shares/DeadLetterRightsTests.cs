@@ -31,11 +31,30 @@ public sealed class DeadLetterRightsTests(GuardedBroker guarded) : IClassFixture
         RejectFirst(name, topicId);
 
         Wait.Until(() => guarded.Log.Lines.Any(
-            line => line.Contains($"User:shop@127.0.0.1 has set {key}, and may not read {name}.")));
+            line => line.Contains($"User:shop@127.0.0.1 has set {key}, and lacks Read on {name}.")));
         Assert.Equal(("0+1", 0), (Admin.Progress(name), LettersOf(name)));
         Allow(AclResourceType.Topic, name, AclOperation.Read);
         Wait.Until(() => Admin.Progress(name) == "1+0");
         Assert.Equal(1, LettersOf(name));
+    }
+
+    [Fact]
+    public void Letters_wait_once_whoever_asked_for_them_may_no_longer_write_there()
+    {
+        var topicId = Prepare("revoked");
+        Allow(AclResourceType.Topic, "revoked", AclOperation.Read);
+        using var shop = guarded.ConnectAs("shop");
+        shop.ConfigureGroup("revoked", (OurKey, "dlq.revoked"));
+        guarded.Allow(new AclBinding(
+            AclResourceType.Topic, "dlq.revoked", AclPatternType.Literal, "User:shop", "*", AclOperation.Write,
+            AclPermissionType.Deny));
+
+        RejectFirst("revoked", topicId);
+
+        Wait.Until(() => guarded.Log.Lines.Any(line => line.Contains("and lacks Write on dlq.revoked.")));
+        Assert.Equal(("0+1", 0), (Admin.Progress("revoked"), LettersOf("revoked")));
+        Admin.ConfigureGroup("revoked", (OurKey, "dlq.revoked"));
+        Wait.Until(() => Admin.Progress("revoked") == "1+0");
     }
 
     [Fact]
