@@ -41,7 +41,8 @@ internal sealed class DescribeConfigsHandler(IBrokerView broker, LiveBrokerConfi
             else
             {
                 Add(result, Describe(image, type, name, NamesIn(resource)), request, context.Version);
-                foreach (var entry in result.Configs.Where(one => ConfigAuthor.IsKeptFor(type, one.Name)))
+                var signed = result.Configs.Where(one => ConfigAuthor.IsKeptFor(type, one.Name));
+                foreach (var entry in request.IncludeAuthors ? signed : [])
                 {
                     entry.SetBy = image.ConfigAuthorOf(new(type, name), entry.Name) ?? "";
                 }

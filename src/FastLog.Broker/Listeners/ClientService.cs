@@ -88,6 +88,7 @@ public sealed class ClientService : NodeService, IAsyncDisposable
         Usage = new UsageService(node, time, heapBytes);
         Coordinators = new(node, config, ProducerIds, BackgroundWork.OnPool, loggers, time, authorizer);
         node.Coordinators.Watch(Coordinators.FindProblems);
+        node.FindDeadLetterProblems = Coordinators.Shares.FindForbiddenDeadLetters;
         node.Queues.Watch(() => Coordinators.Progress);
         Lags = new LagWatch(node, Coordinators, time);
         History = new BrokerHistory(node, Lags, time);

@@ -38,6 +38,9 @@ internal sealed class DeadLetterWriter(string groupId, Partition source, Coordin
     /// <summary>The offset behind the last letter that the topic refused for its own sake; others pass it.</summary>
     public long ResumeOffset { get; private set; }
 
+    /// <summary>Whether the last write was held back because whoever asked for it lacks a right.</summary>
+    public bool IsForbidden { get; private set; }
+
     /// <summary>Writes the first of the letters, as many as fit a batch.</summary>
     /// <param name="settings">The group's.</param>
     /// <param name="image">The metadata that they are from.</param>
@@ -47,8 +50,9 @@ internal sealed class DeadLetterWriter(string groupId, Partition source, Coordin
         ShareGroupSettings settings, MetadataImage image, List<DeadLetter> letters)
     {
         var (topic, queue) = (settings.DeadLetterTopic, settings.DeadLetterQueue);
-        var reason = WhyForbidden(topic, queue, image)
-            ?? (queue is null ? null : await PrepareAsync(topic, queue).ConfigureAwait(false));
+        var reason = WhyForbidden(topic, queue, image);
+        IsForbidden = reason is not null;
+        reason ??= queue is null ? null : await PrepareAsync(topic, queue).ConfigureAwait(false);
         if (reason is not null)
         {
             Warn(topic, letters[0], reason);
@@ -136,7 +140,7 @@ internal sealed class DeadLetterWriter(string groupId, Partition source, Coordin
     /// <returns>Why it takes no letters now, or null.</returns>
     private async Task<string?> PrepareAsync(string name, DeadLetterQueue queue)
     {
-        var error = ErrorCode.UnknownTopicOrPartition;
+        var whyMissing = ErrorCode.UnknownTopicOrPartition.Name();
         if (queue.CreatesTopic && context.Node.Image.FindTopic(name) is null && queue.WhyRefused(name, null) is null)
         {
             var request = new CreateTopicsRequest { TimeoutMs = TimeoutMs };
@@ -148,7 +152,10 @@ internal sealed class DeadLetterWriter(string groupId, Partition source, Coordin
                 // As in Kafka, the broker asks with the rights that it has among brokers.
                 var response = await context.Node.AskBrokerAsync(context.Node.NodeId, request, context.Stopping)
                     .ConfigureAwait(false);
-                error = response.Topics[0].ErrorCode is not ErrorCode.None and var refusal ? refusal : error;
+                var made = response.Topics[0];
+                whyMissing = made.ErrorCode == ErrorCode.None
+                    ? whyMissing
+                    : $"{made.ErrorMessage} ({made.ErrorCode.Name()})";
             }
             catch (Exception e) when (e is IOException or TimeoutException or OperationCanceledException)
             {
@@ -157,7 +164,7 @@ internal sealed class DeadLetterWriter(string groupId, Partition source, Coordin
         }
 
         var topic = context.Node.Image.FindTopic(name);
-        return queue.WhyRefused(name, topic?.Overrides) ?? (topic is null ? error.Name() : null);
+        return queue.WhyRefused(name, topic?.Overrides) ?? (topic is null ? whyMissing : null);
     }
 
     /// <returns>Whether the letter is in the batch, or gone from the log.</returns>

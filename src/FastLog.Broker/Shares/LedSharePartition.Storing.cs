@@ -23,6 +23,9 @@ public sealed partial class LedSharePartition
     private bool _isWriting;
     private bool _isWritingDeadLetters;
 
+    /// <summary>Whether dead letters wait because the user who named their topic lacks a right.</summary>
+    public bool AreDeadLettersForbidden { get; private set; }
+
     /// <summary>
     /// Loads the state, or asks whether the one in memory is still the group's: nobody tells a leader when offsets are
     /// reset or deleted. <see cref="Failure"/> has the outcome.
@@ -224,7 +227,7 @@ public sealed partial class LedSharePartition
                 letters = letters.Count > 0 ? letters : state.FindDeadLetters(DeadLettersPerWriteMax);
                 if (letters.Count == 0 || Failure != ErrorCode.None)
                 {
-                    _isWritingDeadLetters = false;
+                    (_isWritingDeadLetters, AreDeadLettersForbidden) = (false, false);
                     return;
                 }
 
@@ -237,6 +240,7 @@ public sealed partial class LedSharePartition
                 : await writer.WriteAsync(settings, image, letters).ConfigureAwait(false);
             lock (_gate)
             {
+                AreDeadLettersForbidden = writer.IsForbidden;
                 state.Archive(letters.Take(doneCount), writtenCount);
                 Refresh();
             }

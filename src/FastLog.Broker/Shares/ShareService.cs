@@ -1,9 +1,11 @@
 using FastLog.Broker.Coordinators;
+using FastLog.Cluster.Health;
 using FastLog.Configs;
 using FastLog.Coordination;
 using FastLog.Coordination.Runtime;
 using FastLog.Coordination.Share;
 using FastLog.Metadata.Images;
+using FastLog.Security.Properties;
 using FastLog.Records;
 
 namespace FastLog.Broker.Shares;
@@ -42,6 +44,17 @@ public sealed class ShareService : IDisposable
     public static bool IsConcernedBy(MetadataDelta delta) =>
         FeatureLevels.UsesKafkaShareRecords(delta.Before) != FeatureLevels.UsesKafkaShareRecords(delta.After)
         || FeatureLevels.KnowsDeadLetters(delta.Before) != FeatureLevels.KnowsDeadLetters(delta.After);
+
+    /// <summary>What health says of the groups whose dead letters wait here for a right.</summary>
+    public IEnumerable<string> FindForbiddenDeadLetters() =>
+        Partitions.All.Where(led => led.AreDeadLettersForbidden).Select(led => Quoted.Plain(led.Key.GroupId))
+            .Distinct().Order(StringComparer.Ordinal).ToList() is [_, ..] groups
+            ?
+            [
+                $"dead letters of group {HealthCheck.Some(groups)} wait on broker {Context.Node.NodeId}, because the "
+                + "user who set their topic lacks a right. The broker's log names both",
+            ]
+            : [];
 
     /// <summary>Has groups and state migrated to the records that the cluster asks for now.</summary>
     public void FollowShareVersion()

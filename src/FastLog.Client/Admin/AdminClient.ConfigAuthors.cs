@@ -31,7 +31,7 @@ public sealed partial class AdminClient
                 throw KafkaException.For(listed.ErrorCode, "the groups that have configs");
             }
 
-            DescribeConfigsRequest request = new();
+            DescribeConfigsRequest request = new() { IncludeAuthors = true };
             request.Resources.AddRange([.. listed.ClientMetricsResources.Select(one =>
                 new DescribeConfigsRequest.DescribeConfigsResource { ResourceType = Group, ResourceName = one.Name })]);
             var described = await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false);

@@ -14,6 +14,7 @@ public sealed partial class AdminClient
     {
         DescribeConfigsRequest request = new();
         request.IncludeDocumentation = request.IncludeSynonyms = type == ConfigResourceType.Broker;
+        request.IncludeAuthors = type == ConfigResourceType.Group;
         DescribeConfigsRequest.DescribeConfigsResource resource = request.Resources.Add();
         resource.ResourceType = (sbyte)type;
         resource.ResourceName = name;

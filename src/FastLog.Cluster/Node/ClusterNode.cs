@@ -141,6 +141,9 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     /// <summary>Reports that clients fill the heap. The owner of the clients' listeners sets this.</summary>
     public Func<IReadOnlyList<HealthCheck>> FindMemoryProblems { get; set; } = () => [];
 
+    /// <summary>Reports the dead letter topics that ACLs keep from being used. The queues' owner sets this.</summary>
+    public Func<IEnumerable<string>> FindDeadLetterProblems { get; set; } = () => [];
+
     /// <summary>Reports the limits whose host names have no address. The listeners' owner sets this.</summary>
     public Func<IEnumerable<string>> FindHostProblems { get; set; } = () => [];
 
@@ -292,7 +295,10 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
 
     /// <summary>Reports the stored configs that are not in force here.</summary>
     public IReadOnlyList<HealthCheck> FindConfigProblems() =>
-        [.. StoredConfigsCheck.In(Config, Image), .. FindHostProblems().Select(StoredConfigsCheck.Of)];
+    [
+        .. StoredConfigsCheck.In(Config, Image),
+        .. FindHostProblems().Concat(FindDeadLetterProblems()).Select(StoredConfigsCheck.Of),
+    ];
 
     /// <summary>Takes the pulse of another node, and gives this node's own.</summary>
     /// <param name="pulse">An encoded NodePulse.</param>

@@ -33,6 +33,11 @@ public sealed partial class ControllerState
             AddPartitionChanges(records, image, move, HeldBy(broker.Id));
         }
 
+        if (existing is not null && !ReplicaKeys.AreToldBy(existing) && ReplicaKeys.AreToldBy(broker))
+        {
+            records.AddRange(ImageRecords.OfConfigsThatKafkaDrops(image));
+        }
+
         broker = broker with
         {
             Epoch = isSameRun ? existing!.Epoch : nextOffset + records.Count,

@@ -50,10 +50,13 @@ internal sealed class ReplicaDefaults(ControllerOptions options, MetadataImage i
         : topic is { ReplicationFactor: -1, Assignments.Count: 0 } ? ChosenFactor ?? UsualFactor
         : 0;
 
-    /// <summary>How many replicas a topic is to grow to as brokers join; 0 if somebody chose its number.</summary>
+    /// <summary>How many replicas a topic is to grow to as brokers join; 0 if somebody chose its number. A
+    /// restored topic keeps its number: a drain did not move it while it was deleted, so its brokers may be gone.
+    /// </summary>
     public int FactorToReach(TopicImage topic) =>
         SystemTopic.Find(topic.Name) is { } system ? FactorOf(system)
         : topic.HasDefaultFactor ? Math.Min(ChosenFactor ?? UsualFactor, UsualFactor)
+        : image.Deletions.Before(topic.Id).Any() ? topic.Partitions.ToArray().Min(one => one.TargetReplicasCount)
         : 0;
 
     /// <summary>The <c>min.insync.replicas</c> that is stored for a topic when it gets three replicas.</summary>

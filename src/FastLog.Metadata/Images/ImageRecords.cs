@@ -1,3 +1,4 @@
+using FastLog.Configs;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -53,6 +54,16 @@ public static class ImageRecords
         Add(records, MirrorRecords.Of(topic));
         return records;
     }
+
+    /// <summary>The records that a node needs again after it has run Kafka. Kafka's snapshots lack the keys that it
+    /// does not know, such as a group's dead letter topic, and our tagged fields.</summary>
+    internal static IEnumerable<MetadataRecord> OfConfigsThatKafkaDrops(MetadataImage image) => image.Topics
+        .SelectMany(topic => Configs(image, topic))
+        .Where(config => config.IsDefault
+            || TopicConfigDefinitions.Catalog.Find(config.Name)?.Importance == ConfigImportance.Internal)
+        .Concat(image.Configs.Where(pair => pair.Key.Type == ConfigResourceType.Group)
+            .SelectMany(pair => Configs(image, pair.Key, pair.Value)))
+        .Select(RecordVersions.Versioned);
 
     private static void Add(List<MetadataRecord> records, IEnumerable<IMetadataRecord> added) =>
         records.AddRange(added.Select(RecordVersions.Versioned));

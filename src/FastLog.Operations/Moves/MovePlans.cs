@@ -53,7 +53,8 @@ public static class MovePlans
             replicas.Contains(brokerId)
                 ? cordoned is not null && othersCount >= replicas.Count
                     ? $"has no broker to go to while broker {cordoned.Id} is cordoned"
-                    : $"needs {replicas.Count} brokers, but only {othersCount} others are running"
+                    : $"needs {replicas.Count} brokers, but only {othersCount} others are running: start another, or "
+                        + "give it fewer replicas with 'fastlog cluster reassign --replicas'"
                 : metadata.LeaderId < 0
                     ? "has no leader to copy from"
                     : replicas.FirstOrDefault(id => !running.Contains(id), -1) is >= 0 and var missing

@@ -53,8 +53,13 @@ public sealed class DeadLetterRightsTests(GuardedBroker guarded) : IClassFixture
 
         Wait.Until(() => guarded.Log.Lines.Any(line => line.Contains("and lacks Write on dlq.revoked.")));
         Assert.Equal(("0+1", 0), (Admin.Progress("revoked"), LettersOf("revoked")));
+        Wait.Until(IsNamedByHealth);
+
         Admin.ConfigureGroup("revoked", (OurKey, "dlq.revoked"));
-        Wait.Until(() => Admin.Progress("revoked") == "1+0");
+        Wait.Until(() => Admin.Progress("revoked") == "1+0" && !IsNamedByHealth());
+
+        bool IsNamedByHealth() => guarded.Broker.Server.Node.FindConfigProblems()
+            .Any(check => check.Reason.StartsWith("dead letters of group revoked wait", StringComparison.Ordinal));
     }
 
     [Fact]

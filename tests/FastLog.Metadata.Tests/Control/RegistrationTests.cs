@@ -58,6 +58,34 @@ public sealed class RegistrationTests
         Assert.Equal(before.Epoch, _cluster.Image.FindBroker(1)!.Epoch);
     }
 
+    [Fact]
+    public void A_broker_that_has_run_Kafka_is_told_once_the_configs_that_Kafka_drops()
+    {
+        const string DeadLetters = "fastlog.share.dead.letter.topic";
+        _cluster.StartBroker(2);
+        _cluster.Create(new()
+        {
+            Name = "t",
+            Configs = [new("delete.topic.enable", "false"), new("retention.ms", "5")],
+        });
+        _cluster.Alter(new ConfigAlteration(
+            new(ConfigResourceType.Group, "g"),
+            [new(DeadLetters, ConfigOperationKind.Set, "d") { SetBy = "User:a@h" }]));
+        var request = BrokerRequests.Registration(1, _cluster.Image.ClusterId);
+        request.Features.Add(new() { Name = "fastlog.file", MaxSupportedVersion = 1 });
+
+        Assert.Equal([("delete.topic.enable", ""), (DeadLetters, "User:a@h")], Repeated());
+        Assert.Empty(Repeated());
+
+        List<(string, string)> Repeated()
+        {
+            var records = _cluster.State
+                .RegisterBroker(_cluster.Image, _sessions, request, _cluster.Image.LastOffset + 1, nowMs: 0).Records;
+            _cluster.Apply(records);
+            return [.. records.Select(one => one.Record).OfType<ConfigRecord>().Select(one => (one.Name, one.SetBy))];
+        }
+    }
+
     private BrokerRegistrationResponse Register(BrokerRegistrationRequest request, long nowMs = 0)
     {
         var decision = _cluster.State.RegisterBroker(

@@ -167,6 +167,19 @@ public sealed class UndeleteTests
     }
 
     [Fact]
+    public void A_restored_topic_replaces_the_replica_of_a_broker_that_has_left_meanwhile()
+    {
+        Delete("t");
+        _cluster.Register(TestCluster.Registration(4) with { Features = [Deletions.Feature] });
+        _cluster.Apply([RecordVersions.Versioned(new UnregisterBrokerRecord { BrokerId = 3, BrokerEpoch = -1 })]);
+        Assert.Equal(ErrorCode.None, Restore("t").ErrorCode);
+
+        _cluster.Apply(_cluster.State.FollowDefaults(Image, new(() => null)).Records);
+
+        Assert.Equal([1, 2, 4], Image.FindPartition("t", 0)!.TargetReplicas.Order());
+    }
+
+    [Fact]
     public void The_largest_new_topic_comes_back_whatever_the_memory_of_the_controller()
     {
         const int SegmentBytesMin = 8 << 20;
