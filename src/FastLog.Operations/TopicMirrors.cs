@@ -8,12 +8,10 @@ namespace FastLog.Operations;
 /// may not describe the cluster sees no copies.</summary>
 public static class TopicMirrors
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
-
     /// <summary>The name of each copy's mirror.</summary>
     public static async Task<IReadOnlyDictionary<string, string>> ReadNamesAsync(
         AdminClient admin, CancellationToken cancellationToken) =>
-        await TryAsync(admin.ListMirroredTopicsAsync, cancellationToken).ConfigureAwait(false)
+        await BestEffort.ReadAsync(admin.ListMirroredTopicsAsync, cancellationToken).ConfigureAwait(false)
         ?? new Dictionary<string, string>();
 
     /// <summary>The status of each copy's partitions, under the name of its mirror.</summary>
@@ -23,7 +21,7 @@ public static class TopicMirrors
         var names = await ReadNamesAsync(admin, cancellationToken).ConfigureAwait(false);
         var listing = names.Count == 0
             ? null
-            : await TryAsync(admin.ListMirrorsAsync, cancellationToken).ConfigureAwait(false);
+            : await BestEffort.ReadAsync(admin.ListMirrorsAsync, cancellationToken).ConfigureAwait(false);
         var topics = (listing?.Topics ?? []).ToDictionary(topic => topic.Name);
         return names.ToDictionary(
             copy => copy.Key,
@@ -43,23 +41,6 @@ public static class TopicMirrors
                 ErrorCode.PolicyViolation,
                 $"topic {topic} is a read-only copy of mirror {mirror}: delete the records at the source, and the "
                 + "mirror then deletes them here");
-        }
-    }
-
-    private static async Task<T?> TryAsync<T>(
-        Func<CancellationToken, Task<T>> read, CancellationToken cancellationToken)
-        where T : class
-    {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        deadline.CancelAfter(Patience);
-        try
-        {
-            return await read(deadline.Token).ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is KafkaException or OperationCanceledException)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            return null;
         }
     }
 }

@@ -28,15 +28,31 @@ public sealed partial class AdminClient
             SinceMs = filter.SinceMs ?? 0,
             Limit = filter.Limit,
         };
-        var answer = await _cluster.AskAnyAsync(
-            (connection, token) => connection.Supports(request.ApiKey, 0)
-                ? connection.RequestAsync(request, token)
-                : Task.FromResult(new DescribeChangesResponse { ErrorCode = ErrorCode.UnsupportedVersion }),
-            cancellationToken).ConfigureAwait(false);
+        var answer = await _cluster.AskAnyAsync(AskAsync, cancellationToken).ConfigureAwait(false);
+        if (answer.ErrorCode == ErrorCode.UnsupportedVersion)
+        {
+            // Beside brokers of Kafka there may be some that have a history.
+            await _cluster.RefreshAsync([], false, cancellationToken).ConfigureAwait(false);
+            foreach (var broker in _cluster.Metadata.Brokers
+                .TakeWhile(_ => answer.ErrorCode == ErrorCode.UnsupportedVersion))
+            {
+                try
+                {
+                    var other = await _cluster.BrokerAsync(broker.NodeId, ConnectionUse.Requests, cancellationToken)
+                        .ConfigureAwait(false);
+                    answer = await AskAsync(other, cancellationToken).ConfigureAwait(false);
+                }
+                catch (KafkaException e) when (e.ErrorCode.IsRetriable())
+                {
+                    // The next broker may be running.
+                }
+            }
+        }
+
         if (answer.ErrorCode == ErrorCode.UnsupportedVersion)
         {
             throw new KafkaException(
-                answer.ErrorCode, "the broker keeps no history of changes: it runs Kafka or an earlier FastLog");
+                answer.ErrorCode, "the brokers that answer keep no history: they run Kafka or an earlier FastLog");
         }
 
         ThrowOnError(answer.ErrorCode, "history", null);
@@ -46,6 +62,11 @@ public sealed partial class AdminClient
                 .. answer.Gaps.Select(gap => new HistoryGap(
                     gap.Kind, gap.ResourceType, gap.Count, gap.FirstTimeMs, gap.LastTimeMs, [.. gap.Users])),
             ]);
+
+        Task<DescribeChangesResponse> AskAsync(BrokerConnection connection, CancellationToken token) =>
+            connection.Supports(request.ApiKey, 0)
+                ? connection.RequestAsync(request, token)
+                : Task.FromResult(new DescribeChangesResponse { ErrorCode = ErrorCode.UnsupportedVersion });
     }
 
     private static RecordedChange ChangeIn(ReadOnlyMemory<byte> bytes)
