@@ -109,7 +109,8 @@ internal sealed record PartitionState(PartitionMetadata Partition)
         }
     }
 
-    private static async Task<int> InSyncReplicasMinAsync(
+    /// <summary>The <c>min.insync.replicas</c> that is in force for a topic.</summary>
+    public static async Task<int> InSyncReplicasMinAsync(
         AdminClient admin, string topic, CancellationToken cancellationToken)
     {
         var configs = await admin.DescribeConfigsAsync(ConfigResourceType.Topic, topic, cancellationToken)

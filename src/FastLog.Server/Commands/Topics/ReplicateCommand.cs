@@ -59,6 +59,13 @@ internal static class ReplicateCommand
             var minimums = WithLowMinimum(states, moves, count);
             foreach (var topic in minimums.Where(topic => executes && topic.Error is null))
             {
+                // The new replicas may have brought the default, which a config of the topic's own would hide.
+                if (await PartitionState.InSyncReplicasMinAsync(admin, topic.Topic, cancellationToken)
+                    .ConfigureAwait(false) >= topic.MinInSyncReplicas)
+                {
+                    continue;
+                }
+
                 ConfigChange[] change = [new(MoreCopies.InSyncKey, ConfigChangeKind.Set, $"{topic.MinInSyncReplicas}")];
                 await admin.IncrementalAlterConfigsAsync(
                     ConfigResourceType.Topic, topic.Topic, change, false, cancellationToken).ConfigureAwait(false);
