@@ -54,6 +54,9 @@ internal static class SourceConfigs
         .. ValidationFlags, "confluent.key.subject.name.strategy", "confluent.value.subject.name.strategy",
     ];
 
+    /// <summary>Whether a copy gets this key from its source.</summary>
+    public static bool IsCopied(string key) => Effective.Contains(key) || Tuning.Contains(key);
+
     /// <summary>Whether a topic with these configs refuses records without a registered schema.</summary>
     public static bool ValidatesSchemas(Dictionary<string, string> configs) =>
         ValidationFlags.Any(flag => bool.TryParse(configs.GetValueOrDefault(flag), out var isOn) && isOn);

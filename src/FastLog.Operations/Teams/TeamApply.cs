@@ -9,6 +9,7 @@ namespace FastLog.Operations.Teams;
 /// <param name="Kept">What the file lacks, and pruning would remove.</param>
 /// <param name="Left">What pruning leaves of the file's users, because it is outside the file's resources.</param>
 /// <param name="Warnings">Where the run may do less than the file's writer expects.</param>
+/// <param name="Notices">What is good to know about the changes. It is no fault of the file.</param>
 /// <param name="Problems">Why the file cannot be applied. With 'executed', why that stopped partway.</param>
 /// <param name="Executed">Whether changes were sent.</param>
 public sealed record TeamApply(
@@ -16,6 +17,7 @@ public sealed record TeamApply(
     IReadOnlyList<TeamChange> Kept,
     IReadOnlyList<TeamChange> Left,
     IReadOnlyList<string> Warnings,
+    IReadOnlyList<string> Notices,
     IReadOnlyList<string> Problems,
     bool Executed)
 {
@@ -24,7 +26,7 @@ public sealed record TeamApply(
     private const int LookPauseMs = 100;
 
     /// <summary>Compares, and has the cluster validate each change. With <paramref name="execute"/> it then makes the
-    /// changes, unless one of them was refused. It uses only Kafka's APIs.</summary>
+    /// changes, unless one of them was refused. It works against Kafka too.</summary>
     /// <exception cref="KafkaException">No broker answers; nothing was changed.</exception>
     public static async Task<TeamApply> RunAsync(
         AdminClient admin, TeamFile file, Pruning pruning, bool execute, CancellationToken cancellationToken)
@@ -51,7 +53,7 @@ public sealed record TeamApply(
 
         if (!execute || plan.Problems.Count > 0 || changes.Count == 0)
         {
-            return new(changes, plan.Kept, plan.Left, plan.Warnings, plan.Problems, Executed: false);
+            return new(changes, plan.Kept, plan.Left, plan.Warnings, plan.Notices, plan.Problems, Executed: false);
         }
 
         changes.Clear();
@@ -70,7 +72,7 @@ public sealed record TeamApply(
             plan.Problems.Add(e is KafkaException ? e.Message : "the run was interrupted");
         }
 
-        return new(changes, plan.Kept, plan.Left, plan.Warnings, plan.Problems, Executed: true);
+        return new(changes, plan.Kept, plan.Left, plan.Warnings, plan.Notices, plan.Problems, Executed: true);
     }
 
     private static async Task<TeamPlan> PlanAsync(
@@ -80,11 +82,15 @@ public sealed record TeamApply(
         var survey = new TeamSurvey(admin, cancellationToken);
         var topics = file.Topics.ToDictionary(topic => topic.Name);
         var readsQuotas = file.Quotas.Count > 0 || (pruning.Quotas && file.Claims.Count > 0);
+        var existing = await survey
+            .ReadTopicsAsync(topics.ContainsKey, name => pruning.Configs || topics[name].Configs.Count > 0)
+            .ConfigureAwait(false);
         var present = new TeamFile
         {
-            Topics = await survey
-                .ReadTopicsAsync(topics.ContainsKey, name => pruning.Configs || topics[name].Configs.Count > 0)
-                .ConfigureAwait(false),
+            Topics = existing,
+            DeletedTopics =
+                existing.Count < topics.Count ? await survey.ReadDeletedTopicsAsync().ConfigureAwait(false) : [],
+            Mirrors = existing.Count > 0 || pruning.Acls ? await survey.ReadMirrorsAsync().ConfigureAwait(false) : [],
             BrokerConfigs =
                 file.BrokerConfigs is null ? null : await survey.ReadBrokerConfigsAsync().ConfigureAwait(false),
             ConfigsInForce =

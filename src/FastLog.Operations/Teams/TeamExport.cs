@@ -28,8 +28,9 @@ public sealed record TeamExport(TeamFile File, IReadOnlyList<string> Omissions)
         var file = new TeamFile
         {
             Topics = [.. topics.Select(topic => topic with { Configs = WithoutMoves(topic.Configs) })],
-            BrokerConfigs =
-                isAll ? WithoutMoves(await survey.ReadBrokerConfigsAsync().ConfigureAwait(false)) : null,
+            BrokerConfigs = isAll
+                ? WithoutMoves((await survey.ReadBrokerConfigsAsync().ConfigureAwait(false)).Where(IsChosen))
+                : null,
             Acls = [.. acls.Where(acl => isAll || principals.Contains(KafkaPrincipal.Parse(acl.Principal)!))],
             Quotas =
             [
@@ -40,6 +41,11 @@ public sealed record TeamExport(TeamFile File, IReadOnlyList<string> Omissions)
         return new(file, survey.Refusals);
     }
 
-    private static Dictionary<string, string> WithoutMoves(IReadOnlyDictionary<string, string> configs) =>
+    /// <summary>Whether a config of all brokers may go to another cluster. Controllers store a minimum of 1 by
+    /// themselves. Set by a client, it would count as a choice, and lower all topics that have the default.</summary>
+    public static bool IsChosen(KeyValuePair<string, string> config) =>
+        config is not { Key: "min.insync.replicas", Value: "1" };
+
+    private static Dictionary<string, string> WithoutMoves(IEnumerable<KeyValuePair<string, string>> configs) =>
         configs.Where(config => !TeamPlan.IsOfMoves(config.Key)).ToDictionary();
 }

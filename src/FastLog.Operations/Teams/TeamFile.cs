@@ -44,6 +44,12 @@ public sealed record TeamFile
 
     internal IReadOnlyList<ClientQuota> Quotas { get; init; } = [];
 
+    /// <summary>What a cluster's running mirrors decide.</summary>
+    internal IReadOnlyList<MirrorHold> Mirrors { get; init; } = [];
+
+    /// <summary>The names of a cluster's deleted topics that can be restored.</summary>
+    internal HashSet<string> DeletedTopics { get; init; } = [];
+
     /// <summary>Reads YAML, of which JSON is a part. Several documents count as one file.</summary>
     /// <exception cref="FormatException">The message has the line of the mistake.</exception>
     public static TeamFile Parse(string text) => TeamFileReader.Read(YamlValue.Parse(text));

@@ -19,10 +19,12 @@ internal sealed class TeamPlan
     private readonly TeamScope _scope;
     private readonly Pruning _pruning;
     private readonly IReadOnlyDictionary<string, ConfigValueType> _types;
+    private readonly IReadOnlyList<MirrorHold> _mirrors;
 
     public TeamPlan(TeamFile wanted, TeamFile present, Pruning pruning)
     {
         (_wanted, _scope, _pruning, _types) = (wanted, new(wanted), pruning, present.ConfigTypes);
+        _mirrors = present.Mirrors;
         PlanTopicsAndDefaults(present);
         PlanQuotas(present.Quotas);
 
@@ -41,6 +43,9 @@ internal sealed class TeamPlan
 
     /// <summary>Where the run may do less than the file's writer expects.</summary>
     public List<string> Warnings { get; } = [];
+
+    /// <summary>What is good to know about the changes.</summary>
+    public List<string> Notices { get; } = [];
 
     /// <summary>Differences that no request can remove.</summary>
     public List<string> Problems { get; } = [];
@@ -61,8 +66,12 @@ internal sealed class TeamPlan
     private void PlanTopicsAndDefaults(TeamFile present)
     {
         var ofBrokers = _wanted.BrokerConfigs is { } configs
-            ? CompareConfigs("brokers", "all", configs, present.BrokerConfigs!)
+            ? CompareConfigs("brokers", "all", configs, present.BrokerConfigs!, _ => null)
             : [];
+        Notices.AddRange(
+            from change in ofBrokers
+            where change.Setting == "min.insync.replicas"
+            select $"all topics without a min.insync.replicas of their own follow the brokers' {change.After}");
         var defaults = ofBrokers.Count > 0 ? new DefaultsChange(present, ofBrokers) : null;
         var topics = present.Topics.ToDictionary(topic => topic.Name);
         var late = new List<(string Topic, List<TeamChange> Changes)>();
@@ -70,13 +79,14 @@ internal sealed class TeamPlan
         {
             if (!topics.TryGetValue(topic.Name, out var existing))
             {
-                PlanNewTopic(topic);
+                PlanNewTopic(topic, present.DeletedTopics.Contains(topic.Name));
                 Refuse(defaults?.WhyNot(topic));
                 continue;
             }
 
             PlanReplicas(topic, existing);
-            var changes = CompareConfigs("topic", topic.Name, topic.Configs, existing.Configs);
+            var changes = CompareConfigs("topic", topic.Name, topic.Configs, existing.Configs, key => _mirrors
+                .FirstOrDefault(mirror => mirror.Holds(topic.Name, key)));
             if (changes.Count > 0 && defaults?.WhyNot(existing, changes, isFirst: true) is { } reason)
             {
                 late.Add((topic.Name, changes));
@@ -99,8 +109,15 @@ internal sealed class TeamPlan
             select $"the topics {string.Join(" and ", alike)} collide, because . and _ count as the same: rename one");
     }
 
-    private void PlanNewTopic(TeamTopic topic)
+    private void PlanNewTopic(TeamTopic topic, bool wasDeleted)
     {
+        if (wasDeleted)
+        {
+            Notices.Add(
+                $"the file creates topic {topic.Name} empty, but a deleted topic of that name is still kept: "
+                + $"'fastlog topic undelete {topic.Name}' restores it, and needs --as once the new topic exists");
+        }
+
         var created = new NewTopic(topic.Name, topic.Partitions ?? -1, (short)(topic.ReplicationFactor ?? -1))
         {
             Configs = topic.Configs,
@@ -122,14 +139,20 @@ internal sealed class TeamPlan
 
     private void PlanReplicas(TeamTopic topic, TeamTopic existing)
     {
-        if (topic.ReplicationFactor is { } factor && factor != existing.ReplicationFactor)
+        var factor = topic.ReplicationFactor;
+        if (factor > existing.ReplicationFactor)
         {
-            var advice = factor > existing.ReplicationFactor
-                ? $"'fastlog topic replicate {topic.Name} --replication-factor {factor}'"
-                : "'fastlog cluster reassign'";
             Problems.Add(
                 $"topic {topic.Name} has the replication factor {existing.ReplicationFactor}, not {factor}. A file "
-                + $"does not move replicas: use {advice}, or correct the file");
+                + $"does not move replicas: use 'fastlog topic replicate {topic.Name} --replication-factor {factor}', "
+                + "or correct the file");
+        }
+        else if (factor < existing.ReplicationFactor)
+        {
+            // Topics grow as brokers join, and a file from before that must stay usable.
+            Notices.Add(
+                $"topic {topic.Name} keeps its {existing.ReplicationFactor} replicas, although the file asks for "
+                + $"{factor}: correct the file, or remove replicas with 'fastlog cluster reassign'");
         }
 
         if (topic.Partitions < existing.Partitions)
@@ -150,12 +173,14 @@ internal sealed class TeamPlan
         string kind,
         string shown,
         IReadOnlyDictionary<string, string> wanted,
-        IReadOnlyDictionary<string, string> present)
+        IReadOnlyDictionary<string, string> present,
+        Func<string, MirrorHold?> holderOf)
     {
         // Brokers of Kafka and 0.9.0 show a default min.insync.replicas as set, and removing it makes writes less safe.
         var extra = present.Where(config => !wanted.ContainsKey(config.Key))
-            .Where(config => !IsOfMoves(config.Key) && config.Key != "min.insync.replicas");
-        return
+            .Where(config => !IsOfMoves(config.Key) && config.Key != "min.insync.replicas")
+            .Where(config => holderOf(config.Key) is null);
+        List<TeamChange> changes =
         [
             .. from config in wanted
                let before = present.GetValueOrDefault(config.Key)
@@ -163,6 +188,8 @@ internal sealed class TeamPlan
                select TeamChange.Of(kind, shown, config.Key, before, config.Value),
             .. Prune(_pruning.Configs, extra.Select(one => TeamChange.Of(kind, shown, one.Key, one.Value, null))),
         ];
+        changes.ForEach(change => Refuse(holderOf(change.Setting!)?.WhyNot(change)));
+        return changes;
     }
 
     private void AddConfigStep(ConfigResourceType type, string name, List<TeamChange> changes)
@@ -221,6 +248,11 @@ internal sealed class TeamPlan
         var added = _wanted.Acls.Except(present).OrderBy(acl => acl.Permission).ToLookup(IsOnCluster);
         var extra = unlisted[true].OrderByDescending(acl => acl.Permission).ToLookup(IsOnCluster);
         Problems.AddRange(added.SelectMany(acls => acls).Select(AclMistakes.Find).OfType<string>().Distinct());
+        Problems.AddRange(
+            from acl in unlisted[true]
+            from mirror in _mirrors
+            where _pruning.Acls && mirror.Holds(acl)
+            select $"mirror {mirror.Name} would bring the ACL '{acl}' back: remove it at the source");
         foreach (var some in added[false].Chunk(AclsAtOnceMax))
         {
             Add(some);

@@ -5,7 +5,8 @@ using FastLog.Security.Authorization;
 
 namespace FastLog.Operations.Teams;
 
-/// <summary>Reads what a cluster has, with Kafka's APIs only.</summary>
+/// <summary>Reads what a cluster has, with Kafka's APIs. Only mirrors and deleted topics take FastLog's own, and
+/// Kafka has none of them.</summary>
 internal sealed class TeamSurvey(AdminClient admin, CancellationToken cancellationToken)
 {
     private const int RequestsAtOnceMax = 16;
@@ -66,6 +67,27 @@ internal sealed class TeamSurvey(AdminClient admin, CancellationToken cancellati
 
     public Task<IReadOnlyList<ClientQuota>> ReadQuotasAsync() =>
         ReadAsync("the quotas", admin.DescribeClientQuotasAsync(default, cancellationToken));
+
+    /// <summary>The mirrors that run; none for a user who may not describe the cluster.</summary>
+    public async Task<IReadOnlyList<MirrorHold>> ReadMirrorsAsync()
+    {
+        try
+        {
+            // One broker knows whether there are any, whereas all must answer for a description.
+            var copies = await admin.ListMirroredTopicsAsync(cancellationToken).ConfigureAwait(false);
+            var mirrors = await Task
+                .WhenAll(copies.Values.Distinct().Select(name => admin.DescribeMirrorAsync(name, cancellationToken)))
+                .ConfigureAwait(false);
+            return [.. mirrors.Where(mirror => !mirror.IsPaused).Select(mirror => new MirrorHold(mirror))];
+        }
+        catch (KafkaException e) when (e.ErrorCode == ErrorCode.ClusterAuthorizationFailed)
+        {
+            return [];
+        }
+    }
+
+    public async Task<HashSet<string>> ReadDeletedTopicsAsync() =>
+        [.. (await admin.ListDeletedTopicsAsync(cancellationToken).ConfigureAwait(false)).Select(topic => topic.Name)];
 
     private async Task<Dictionary<string, string>> ReadConfigsAsync(
         ConfigResourceType type, string name, ConfigSource source)

@@ -1,5 +1,6 @@
 using FastLog.Client;
 using FastLog.Metadata.Credentials;
+using FastLog.Operations.Teams;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security.Authorization;
@@ -21,9 +22,8 @@ internal sealed class SettingsRestore(RestoreJob job, NewBrokers brokers)
         var present = await Admin.DescribeConfigsAsync(ConfigResourceType.Broker, "", cancellationToken)
             .ConfigureAwait(false);
 
-        // Controllers store a minimum of 1 by themselves. Set by us, it would count as a choice for all new topics.
         var missing = job.Manifest.BrokerConfigs
-            .Where(pair => pair is not { Key: "min.insync.replicas", Value: "1" })
+            .Where(TeamExport.IsChosen)
             .Where(pair => !present.Any(config => config.Name == pair.Key
                 && (config.Value == pair.Value || IsRetention(config.Name))))
             .Select(pair => new ConfigChange(pair.Key, ConfigChangeKind.Set, pair.Value))

@@ -86,6 +86,11 @@ internal static class ApplyCommand
             to.WriteLine("with more partitions, new records of a key may go to another partition than its older ones");
         }
 
+        foreach (var notice in result.Notices)
+        {
+            to.WriteLine(ShownText.Of(notice));
+        }
+
         if (result.Left.Count > 0)
         {
             to.WriteLine(

@@ -234,6 +234,52 @@ public sealed class ApplyTests
         Assert.Equal("Deny Read on Topic t", Assert.Single(result.Left).Setting);
     }
 
+    [Theory]
+    [InlineData("1", false)]
+    [InlineData("2", true)]
+    public async Task A_minimum_of_all_brokers_comes_with_a_notice_and_one_of_1_is_not_exported(
+        string minimum, bool isExported)
+    {
+        await using var broker = await SecuredBroker.StartAsync();
+        await using var root = new AdminClient(broker.OptionsOf("root"));
+        var raised = await ApplyAsync(root, "brokerConfigs: { min.insync.replicas: 3 }");
+        Assert.EndsWith("follow the brokers' 3", Assert.Single(raised.Notices), StringComparison.Ordinal);
+        Assert.True(await ApplyAsync(root, $"brokerConfigs:\n  min.insync.replicas: {minimum}")
+            is { Executed: true, Problems: [] });
+
+        var export = await TeamExport.ReadAsync(root, [], [], Wait.Timeout());
+
+        Assert.Equal(isExported, export.File.ToYaml().Contains("min.insync.replicas", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_topic_that_has_grown_keeps_its_replicas_and_gets_the_other_changes()
+    {
+        var wanted = TeamFile.Parse("topics: [{ name: t, replicationFactor: 1, configs: { retention.ms: 5 } }]");
+        var present = TeamFile.Parse("topics: [{ name: t, replicationFactor: 3 }]");
+
+        var plan = new TeamPlan(wanted, present, new());
+
+        Assert.Empty(plan.Problems);
+        Assert.Contains("keeps its 3 replicas", Assert.Single(plan.Notices), StringComparison.Ordinal);
+        Assert.Equal("retention.ms", Assert.Single(Assert.Single(plan.Steps).Changes).Setting);
+    }
+
+    [Fact]
+    public async Task A_new_topic_with_the_name_of_a_restorable_one_comes_with_a_notice()
+    {
+        await using var broker = await SecuredBroker.StartAsync();
+        await using var root = new AdminClient(broker.OptionsOf("root"));
+        await root.CreateTopicAsync(new("old", 1));
+        await root.DeleteTopicAsync("old");
+        await Wait.UntilAsync(async () => await root.ListDeletedTopicsAsync() is [_]);
+
+        var preview = await ApplyAsync(root, "topics: [{ name: old }, { name: new }]", execute: false);
+
+        Assert.True(preview is { Changes.Count: 2, Warnings: [], Problems: [] });
+        Assert.Contains("'fastlog topic undelete old'", Assert.Single(preview.Notices), StringComparison.Ordinal);
+    }
+
     private static Task<TeamApply> ApplyAsync(
         AdminClient admin, string text, Pruning? pruning = null, bool execute = true) =>
         TeamApply.RunAsync(admin, TeamFile.Parse(text), pruning ?? new(), execute, Wait.Timeout());

@@ -11,6 +11,7 @@ type Result = {
   kept: Change[];
   left: Change[];
   warnings: string[];
+  notices: string[];
   problems: string[];
   executed: boolean;
 };
@@ -56,13 +57,14 @@ function Apply() {
 
 type DifferenceProps = Result & { apply: () => Promise<void> };
 
-const Difference = ({ changes, kept, left, warnings, problems, executed, apply }: DifferenceProps) => (
+const Difference = ({ changes, kept, left, warnings, notices, problems, executed, apply }: DifferenceProps) => (
   <>
     <Missing
       title={executed ? "Only a part was applied. Apply the file again." : "The file cannot be applied."}
       reasons={problems}
     />
     <Missing title="The file does not revoke everything." reasons={warnings} />
+    <Missing title="Good to know." reasons={notices} />
     <Card
       title={executed ? `Made ${plural(changes.length, "change")}` : "Difference"}
       tools={
