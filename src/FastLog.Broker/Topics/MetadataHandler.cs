@@ -83,19 +83,23 @@ internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
         }
 
         AddOperations(response, request, context);
-        if (request.IncludeFormerIds && !image.Deletions.IsEmpty)
+        if (request.IncludeFormerIds)
         {
-            AddFormerIds(response, image.Deletions);
+            AddFormerIds(response, image);
         }
 
         return response;
     }
 
-    private static void AddFormerIds(MetadataResponse response, Deletions deletions)
+    private static void AddFormerIds(MetadataResponse response, MetadataImage image)
     {
         foreach (var topic in response.Topics.Where(topic => topic.ErrorCode == ErrorCode.None))
         {
-            topic.FormerIds.AddRange([.. deletions.Before(topic.TopicId).Reverse().Select(deletion => deletion.Id)]);
+            topic.OriginId = image.FindTopic(topic.TopicId)?.Mirror?.OriginId ?? Guid.Empty;
+            if (!image.Deletions.IsEmpty)
+            {
+                topic.FormerIds.AddRange([.. image.Deletions.Before(topic.TopicId).Reverse().Select(one => one.Id)]);
+            }
         }
     }
 

@@ -30,6 +30,7 @@ public sealed partial class AdminClient
             var item = request.Topics.Add();
             (item.Name, item.PartitionsCount, item.ReplicationFactor) = topic;
             (item.SourceTopicId, item.HasDefaultFactor) = (sourceTopicId, copy.HasDefaultFactor);
+            item.EarlierId = copy.EarlierId;
             item.CutOffsets = cutOffsets is null ? null : [.. cutOffsets];
             item.Configs.AddRange(EntriesOf(topic.Configs!).AsSpan());
         }

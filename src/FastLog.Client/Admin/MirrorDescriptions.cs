@@ -105,6 +105,9 @@ public sealed record NewMirroredTopic(NewTopic Topic, Guid SourceTopicId = defau
 {
     /// <summary>Whether nobody chose its replication factor, so that it gets more replicas as brokers join.</summary>
     internal bool HasDefaultFactor { get; init; }
+
+    /// <summary>The <see cref="TopicMetadata.EarlierId"/> of the source's topic.</summary>
+    internal Guid EarlierId { get; init; }
 }
 
 /// <summary>A change of a mirror. What is null stays as it is.</summary>

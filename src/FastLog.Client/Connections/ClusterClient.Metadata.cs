@@ -228,6 +228,7 @@ internal sealed partial class ClusterClient
         [.. topic.Partitions.OrderBy(partition => partition.PartitionIndex).Select(ToMetadata)])
     {
         FormerIds = [.. topic.FormerIds],
+        OriginId = topic.OriginId,
     };
 
     private static PartitionMetadata ToMetadata(MetadataResponse.MetadataResponsePartition partition) => new(

@@ -31,6 +31,13 @@ public sealed record TopicMetadata(string Name, Guid Id, bool IsInternal, IReadO
     /// </summary>
     public IReadOnlyList<Guid> FormerIds { get; init; } = [];
 
+    /// <summary>For a topic that a mirror copies or has copied, the id under which its records were first written, in
+    /// whichever cluster. Otherwise zero.</summary>
+    public Guid OriginId { get; init; }
+
+    /// <summary>The id that its records had before a mirror or a restore brought them here; zero for none.</summary>
+    internal Guid EarlierId => OriginId == Guid.Empty && FormerIds is [var first, ..] ? first : OriginId;
+
     /// <summary>Whether it is the topic of that id, or was restored from it. Then offsets that were read under that id
     /// still hold.</summary>
     public bool HasOrHadId(Guid id) => id == Id || FormerIds.Contains(id);

@@ -16,6 +16,10 @@ public enum GapCause
 /// </summary>
 public sealed record TableGap(int Partition, long FromOffset, long ToOffset, GapCause Cause, long FoundMs)
 {
+    /// <summary>The id of the topic that was replaced. Release 0.9.0 leaves it out.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? TopicId { get; init; }
+
     public override string ToString() => Cause switch
     {
         GapCause.Deleted =>
@@ -24,6 +28,7 @@ public sealed record TableGap(int Partition, long FromOffset, long ToOffset, Gap
         GapCause.Truncated =>
             $"partition {Partition} lost offsets {FromOffset} to {ToOffset - 1}, which the table keeps: later records "
             + "may have the same offsets",
-        _ => "the topic was deleted and created again: the table may lack the last records of the old one",
+        _ => "the topic was deleted and created again: the table may lack the last records of the old one"
+            + (TopicId is null ? "" : $", which had the id {TopicId}"),
     };
 }

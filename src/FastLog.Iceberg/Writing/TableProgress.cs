@@ -56,6 +56,9 @@ public sealed record TableProgress(string ClusterId, string Topic, string TopicI
     /// <summary>Ids that never return, oldest first. A source has those that it was restored from.</summary>
     public IReadOnlyList<string> FormerTopicIds { get; init; } = [];
 
+    /// <summary>Of its topics that were copies: the ids under which their records were first written.</summary>
+    public IReadOnlyList<string> OriginIds { get; init; } = [];
+
     /// <summary>Null for a table without a snapshot.</summary>
     /// <exception cref="InvalidDataException">The table has rows, and does not say which.</exception>
     public static TableProgress? Of(TableMetadata table)
@@ -97,16 +100,30 @@ public sealed record TableProgress(string ClusterId, string Topic, string TopicI
             throw new InvalidDataException($"a broker still describes the deleted topic with the id {source.TopicId}");
         }
 
+        string[] originIds = [.. OriginIds.Union(source.OriginIds).TakeLast(HistoryCountMax)];
         if (source.TopicId == TopicId)
         {
-            return this;
+            return originIds.SequenceEqual(OriginIds) ? this : With([], nowMs) with { OriginIds = originIds };
         }
 
         var isRestored = source.FormerTopicIds.Contains(TopicId);
         var reached = isRestored ? this : FindFormer(source, table);
-        return With(isRestored ? [] : [new(-1, -1, -1, GapCause.TopicReplaced, nowMs)], nowMs) with
+
+        // Going on at the same offsets could skip records: a topic is also copied again after its source was truncated.
+        if (reached is null && source.OriginIds.Intersect([.. OriginIds, .. FormerTopicIds, TopicId]).Any())
+        {
+            throw new InvalidDataException(
+                $"a mirror has copied topic {Topic} again, so the table would get its records twice: create another "
+                + "table of the topic, or restore the deleted topic in place of the new copy");
+        }
+
+        // The table now reads the rest of the topic that has returned.
+        var open = this with { Gaps = [.. Gaps.Where(gap => reached is null || gap.TopicId != reached.TopicId)] };
+        var left = new TableGap(-1, -1, -1, GapCause.TopicReplaced, nowMs) { TopicId = TopicId };
+        return open.With(isRestored ? [] : [left], nowMs) with
         {
             TopicId = source.TopicId,
+            OriginIds = originIds,
             FormerTopicIds = [.. FormerTopicIds.Append(TopicId).TakeLast(HistoryCountMax)],
             Offsets = reached?.Offsets ?? [],
             LeaderEpochs = reached?.LeaderEpochs ?? [],

@@ -146,6 +146,7 @@ internal sealed class TableWriter : IAsyncDisposable
         {
             Offsets = await LogStartsAsync(topic, stopping),
             FormerTopicIds = [.. topic.FormerIds.Select(UuidText.Format)],
+            OriginIds = topic.OriginId == Guid.Empty ? [] : [UuidText.Format(topic.OriginId)],
         };
         _start = _start is { } earlier && earlier.TopicId == source.TopicId ? earlier : source;
         var tables = await TablePair.OpenAsync(_context, _start, stopping);

@@ -40,9 +40,8 @@ public sealed partial class ControllerState
             }
             Invariant.Check(found is not null, "a topic that passed the checks exists");
             var removal = new RemoveTopicRecord { TopicId = found.Id };
-            // Coordinators lose their state with their topics, and the producers in a mirror's copy are the source's.
-            if (keepingMs > 0 && !topic.IsPurged
-                && found is { IsInternal: false, Mirror: null or { IsSwitched: true } })
+            // Coordinators lose their state with their topics.
+            if (keepingMs > 0 && !topic.IsPurged && !found.IsInternal)
             {
                 removal.DeletedMs = unixMs;
                 removal.ExpiresMs = unixMs + Math.Min(keepingMs, long.MaxValue - unixMs);

@@ -167,7 +167,10 @@ public sealed partial class ControllerState
             Answer(response, asked.Name, error, refusal?.Message ?? made?.Message);
             if (error == ErrorCode.None)
             {
-                var origin = new TopicMirror(mirror.Id, mirror.SourceClusterId, asked.SourceTopicId);
+                var origin = new TopicMirror(mirror.Id, mirror.SourceClusterId, asked.SourceTopicId)
+                {
+                    EarlierId = asked.EarlierId,
+                };
                 records.Add(MirrorRecords.Of(made?.TopicId ?? existing!.Id, origin));
                 records.AddRange(asked.CutOffsets?.SelectMany((offset, index) => Cut(existing!, index, offset)) ?? []);
             }

@@ -41,7 +41,7 @@ public sealed partial class ControllerState
     internal Decision<AlterDeletedTopicResponse> AlterDeletedTopic(
         MetadataImage image, AlterDeletedTopicRequest request)
     {
-        if (image.Deletions.Find(request.TopicId)?.Topic is not { } topic)
+        if (image.Deletions.Find(request.TopicId) is not { Topic: { } topic } deletion)
         {
             return Refuse(new(ErrorCode.UnknownTopicId, "The deleted topic has been restored or purged already."));
         }
@@ -66,7 +66,7 @@ public sealed partial class ControllerState
             HasDefaultFactor = topic.HasDefaultFactor,
             HasDefaultMinimum = topic.HasDefaultMinimum,
             Remote = topic.Remote,
-            Mirror = topic.Mirror,
+            Mirror = RestoredMirrorOf(image, topic, name, deletion.DeletedMs),
         };
         var epochs = heir.Partitions.ToArray().Select(partition => partition.LeaderEpoch);
         return new(
@@ -96,6 +96,20 @@ public sealed partial class ControllerState
 
         var end = new TransactionEnd(request.MarkerEpoch, request.ProducerEpoch, request.IsCommitted);
         return new([RecordVersions.Versioned(DeletionRecords.End(deletion.Id, request.ProducerId, end))], new());
+    }
+
+    // A copy that no mirror can continue is switched as by a failover, which ends the source's open transactions.
+    private static TopicMirror? RestoredMirrorOf(MetadataImage image, TopicImage topic, string name, long deletedMs)
+    {
+        if (topic.Mirror is not { IsCopying: true } copy
+            || (name == topic.Name && image.Mirrors.ContainsKey(copy.MirrorId)))
+        {
+            return topic.Mirror;
+        }
+
+        // Under another name it must not pass for the copy of the source's topic of that name.
+        var switched = copy with { SwitchedCount = topic.PartitionsCount, SwitchedMs = deletedMs };
+        return name == topic.Name ? switched : switched with { MirrorId = Guid.Empty, SourceClusterId = "" };
     }
 
     // An undo under the old name changes nothing that a rule judges.

@@ -49,6 +49,7 @@ internal static class MirrorRecords
         MirrorId = topic.MirrorId,
         SourceClusterId = topic.SourceClusterId,
         SourceTopicId = topic.SourceTopicId,
+        EarlierId = topic.EarlierId,
         SwitchedCount = topic.SwitchedCount,
         SwitchedMs = topic.SwitchedMs,
     };
@@ -97,6 +98,7 @@ internal static class MirrorRecords
             ? before with { SwitchedCount = record.SwitchedCount, SwitchedMs = record.SwitchedMs }
             : new(record.MirrorId, record.SourceClusterId, record.SourceTopicId)
             {
+                EarlierId = record.EarlierId,
                 SwitchedCount = record.SwitchedCount,
                 SwitchedMs = record.SwitchedMs,
             };

@@ -8,6 +8,14 @@ namespace FastLog.Metadata.Images;
 /// <param name="SourceTopicId">Its id there; zero where that cluster has no topic ids.</param>
 public sealed record TopicMirror(Guid MirrorId, string SourceClusterId, Guid SourceTopicId)
 {
+    /// <summary>The id under which its records were first written, if its source was restored or is a copy too.
+    /// </summary>
+    public Guid EarlierId { get; init; }
+
+    /// <summary>The same for all copies of one topic. Sources without topic ids cannot be told apart.</summary>
+    public Guid OriginId =>
+        EarlierId != Guid.Empty ? EarlierId : SourceTopicId != Guid.Empty ? SourceTopicId : Guid.AllBitsSet;
+
     /// <summary>How many partitions it had when its switch began; 0 before. Later ones were never mirrored.</summary>
     public int SwitchedCount { get; init; }
 

@@ -53,12 +53,13 @@ internal sealed class TopicSync(MirrorLink link)
         var copies = topics.ConvertAll(topic =>
         {
             var source = configs.GetValueOrDefault(topic.Name, []);
-            return cuts.TryGetValue(topic.Name, out var offsets)
+            var copy = cuts.TryGetValue(topic.Name, out var offsets)
                 ? new(new(topic.Name, offsets.Length) { Configs = TopicRules.RetentionOf(source, settings) }, topic.Id)
                 {
                     CutOffsets = offsets,
                 }
                 : TopicRules.CopyOf(topic, source, settings, brokersCount);
+            return copy with { EarlierId = topic.EarlierId };
         });
         return (copies, problems);
     }

@@ -28,7 +28,9 @@ internal static class MissedMarkers
 
     private static IEnumerable<(ActiveProducer Producer, TransactionEnd End)> Find(Replica replica)
     {
-        var withEnds = replica.Deletions.Any(deletion => !deletion.Ends.IsEmpty);
+        // The producers in a mirror's copy are the source's, whose ids this cluster may have given out too.
+        var withEnds = replica.Mirror?.Find(replica.Index) is not { IsOpen: false }
+            && replica.Deletions.Any(deletion => !deletion.Ends.IsEmpty);
         foreach (var producer in withEnds ? replica.Log.ActiveProducers() : [])
         {
             // Only the first deletion after a transaction's first record can say how it ended. A record that is gone

@@ -4,9 +4,10 @@ namespace FastLog.Replication.Mirroring;
 internal static class MirrorAdvice
 {
     public const string Deleted =
-        "The topic no longer exists in the source cluster. " + Keep + ", or delete the topic.";
+        "The topic no longer exists in the source cluster. " + Restore + Keep
+        + ", or delete the topic if nobody needs them.";
 
-    public const string Recreated = "The source's topic was deleted and created again. " + KeepOrCopy;
+    public const string Recreated = "The source's topic was deleted and created again. " + Restore + KeepOrCopy;
 
     public const string Overdue =
         "The mirrored topic lags by more than delete.retention.ms, so the source may have compacted away tombstones "
@@ -25,6 +26,9 @@ internal static class MirrorAdvice
     public const string Stalled =
         "The mirrored partition lags and does not advance. Check that a consumer can read the source cluster from the "
         + "offset where the mirror stopped, and that the followers in this cluster keep up.";
+
+    private const string Restore =
+        "If 'fastlog topic undelete' restores the deleted topic there under its name, the mirror goes on by itself. ";
 
     private const string Keep = "The records here are kept: open them for writes with 'fastlog mirror failover'";
     private const string KeepOrCopy = Keep + ", or delete the topic here to have it copied again.";

@@ -176,7 +176,7 @@ public sealed class TableAppenderTests : IDisposable
             source: TestLake.Source with { TopicId = "third", FormerTopicIds = ["first", "second"] });
 
         Assert.Equal(2, restored.Advance.PositionOf(0).Offset);
-        Assert.Equal(hasOtherBetween ? 2 : 0, restored.Tables.Progress.Gaps.Count);
+        Assert.Equal(hasOtherBetween ? "other" : null, restored.Tables.Progress.Gaps.SingleOrDefault()?.TopicId);
         await Assert.ThrowsAsync<InvalidDataException>(() => CommitAsync(old, new TestRecord(2, [])));
         await Assert.ThrowsAsync<InvalidDataException>(() => _lake.OpenAsync());
     }

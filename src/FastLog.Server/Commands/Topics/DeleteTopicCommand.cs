@@ -53,9 +53,9 @@ internal static class DeleteTopicCommand
                     : admin.DeleteTopicAsync(name, cancellationToken)).ConfigureAwait(false);
                 deleted.Add(name);
                 Console.WriteLine($"deleted topic {name}");
-                if (mirrors.TryGetValue(name, out var mirror))
+                if (mirrors.TryGetValue(name, out var mirror) && mirror.Length > 0)
                 {
-                    Notices.Tell([$"mirror {mirror} will create and copy topic {name} again, "
+                    Notices.Tell([$"if its source still has topic {name}, mirror {mirror} will copy it again, "
                         + "unless you exclude the topic from the mirror"]);
                 }
             }

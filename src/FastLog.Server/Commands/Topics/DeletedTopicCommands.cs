@@ -40,6 +40,12 @@ internal static class DeletedTopicCommands
                     static (done, to) => to.WriteLine(
                         $"restored topic {done.DeletedName}"
                         + (done.Name == done.DeletedName ? "" : $" as {done.Name}")));
+                var mirrors = await TopicMirrors.ReadNamesAsync(admin, cancellationToken).ConfigureAwait(false);
+                if (mirrors.GetValueOrDefault(restoredName) is { Length: > 0 } mirror)
+                {
+                    Notices.Tell([$"topic {restoredName} is a read-only copy of mirror {mirror} again: "
+                        + $"'fastlog mirror failover {mirror} --topic {restoredName}' opens it for writes"]);
+                }
             }
             catch (KafkaException e) when (e.ErrorCode == ErrorCode.TopicAlreadyExists)
             {
@@ -98,8 +104,9 @@ internal static class DeletedTopicCommands
 
         return meant is [var only] ? only : throw new InvalidDataException(
             $"no deleted topic {name}{(id is null ? "" : $" with the id {id}")} is kept: "
-            + "'fastlog topic list --deleted' shows those that are. Nothing is kept while a node of Kafka or 0.8.0 is "
-            + "in the cluster, or with delete.topic.retention.ms=0");
+            + "'fastlog topic list --deleted' shows those that are. A topic is gone once it was purged, has expired "
+            + "or gave way on a full disk. Nothing is kept of internal topics, while a node of Kafka or 0.8.0 is in "
+            + "the cluster, or with delete.topic.retention.ms=0");
     }
 
     private static Argument<string> Name() =>
