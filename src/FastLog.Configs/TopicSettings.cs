@@ -36,7 +36,7 @@ public sealed record TopicSettings
     public long RetentionRollMs => IsDeleted && RetentionMs >= 0 && !IsSegmentMsSet ? RetentionMs : long.MaxValue;
 
     /// <summary>Whether <see cref="SegmentMs"/> is set for the topic or the broker, and so is no default.</summary>
-    public required bool IsSegmentMsSet { get; init; }
+    internal bool IsSegmentMsSet { get; init; }
 
     /// <summary><c>segment.jitter.ms</c>: the most by which <see cref="SegmentMs"/> is shortened at random.</summary>
     public required long SegmentJitterMs { get; init; }
