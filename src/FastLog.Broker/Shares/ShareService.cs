@@ -5,8 +5,8 @@ using FastLog.Coordination;
 using FastLog.Coordination.Runtime;
 using FastLog.Coordination.Share;
 using FastLog.Metadata.Images;
-using FastLog.Security.Properties;
 using FastLog.Records;
+using FastLog.Security.Properties;
 
 namespace FastLog.Broker.Shares;
 

@@ -62,7 +62,13 @@ public sealed class ReportedRoomTests
         IMetadataRecord[] records =
         [
             new TopicRecord { Name = "t", TopicId = id },
-            new PartitionRecord { TopicId = id, PartitionId = 0, Replicas = { replicasOfFirst.AsEnumerable() }, Isr = { 1 } },
+            new PartitionRecord
+            {
+                TopicId = id,
+                PartitionId = 0,
+                Replicas = { replicasOfFirst.AsEnumerable() },
+                Isr = { 1 },
+            },
             new PartitionRecord { TopicId = id, PartitionId = 1, Replicas = { 1 }, Isr = { 1 } },
         ];
         draft.ApplySnapshot(records, endOffset: 1, epoch: 0);
