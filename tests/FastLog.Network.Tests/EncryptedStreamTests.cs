@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using FastLog.Network.Transport;
 using FastLog.Security.Tls;
 
 namespace FastLog.Network.Tests;
@@ -18,7 +19,7 @@ public sealed class EncryptedStreamTests : IDisposable
         listener.Start();
         _peer.Connect(listener.LocalEndpoint);
         _socket = listener.AcceptSocket();
-        _stream = new EncryptedStream(_socket) { IsEstablished = true };
+        _stream = new EncryptedStream(_socket, SocketCalls.Of(_socket)) { IsEstablished = true };
     }
 
     public void Dispose()

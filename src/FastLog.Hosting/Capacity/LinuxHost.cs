@@ -106,7 +106,7 @@ internal sealed class LinuxHost(KernelFiles files)
         {
             // The thread's name stands in parentheses, and may hold spaces and parentheses itself.
             var stat = files.Text($"/proc/self/task/{id}/stat");
-            var kind = stat.Contains(" (.NET Sockets") ? Resource.SocketThreads
+            var kind = stat.Contains(" (sockets)") || stat.Contains(" (.NET Sockets") ? Resource.SocketThreads
                 : stat.Contains(" (flusher ") ? Resource.CommitPath
                 : null;
             if (kind is not null && stat[(stat.LastIndexOf(')') + 1)..].Split(' ') is { Length: > 13 } fields)

@@ -21,10 +21,10 @@ internal sealed partial class PlaintextTransportLayer : TransportLayer
 
     /// <inheritdoc/>
     public override ValueTask<int> ReceiveAsync(Memory<byte> block, CancellationToken cancellationToken) =>
-        Socket.ReceiveAsync(block, SocketFlags.None, cancellationToken);
+        Calls.ReceiveAsync(block, cancellationToken);
 
     /// <inheritdoc/>
-    public override ValueTask<int> SendAsync(ReadOnlyMemory<byte> bytes) => Socket.SendAsync(bytes, SocketFlags.None);
+    public override ValueTask<int> SendAsync(ReadOnlyMemory<byte> bytes) => Calls.SendAsync(bytes, default);
 
     /// <inheritdoc/>
     /// <remarks>Several pieces leave in one vectored send. Where that would have to wait, the first piece waits alone:

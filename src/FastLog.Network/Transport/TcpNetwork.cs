@@ -32,15 +32,9 @@ internal sealed class TcpNetwork : INetwork
             return own.Connect();
         }
 
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        var socket = await ConnectToAnyAsync(host, port, options, cancellationToken).ConfigureAwait(false);
         try
         {
-            socket.NoDelay = true;
-            SetBufferSizes(socket, options.SocketReceiveBufferBytes, options.SocketSendBufferBytes);
-
-            // The lookup of a name heeds no token, and takes many seconds when the name server is away.
-            await socket.ConnectAsync(host, port, cancellationToken).AsTask().WaitAsync(cancellationToken)
-                .ConfigureAwait(false);
             if (options.FollowsHost)
             {
                 LimitSilence(socket, options.HasSmallRequests);
@@ -52,6 +46,52 @@ internal sealed class TcpNetwork : INetwork
         {
             socket.Dispose();
             throw;
+        }
+    }
+
+    private static async Task<Socket> ConnectToAnyAsync(
+        string host, int port, OutgoingConnectionOptions options, CancellationToken cancellationToken)
+    {
+        // The lookup of a name heeds no token, and takes many seconds when the name server is away.
+        var family = Socket.OSSupportsIPv6 ? AddressFamily.Unspecified : AddressFamily.InterNetwork;
+        var addresses = IPAddress.TryParse(host, out var only) ? [only]
+            : await Dns.GetHostAddressesAsync(host, family, cancellationToken).WaitAsync(cancellationToken)
+                .ConfigureAwait(false);
+        foreach (var (index, address) in addresses.Index())
+        {
+            try
+            {
+                return await ConnectAsync(new(address, port), options, cancellationToken).ConfigureAwait(false);
+            }
+            catch (SocketException) when (index < addresses.Length - 1)
+            {
+                // For example, localhost is ::1 first, and the broker listens on 127.0.0.1.
+            }
+        }
+
+        throw new SocketException((int)SocketError.HostNotFound);
+    }
+
+    private static async Task<Socket> ConnectAsync(
+        IPEndPoint peer, OutgoingConnectionOptions options, CancellationToken cancellationToken)
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        var calls = SocketCalls.Of(socket, SocketWatcher.ForConnecting);
+        try
+        {
+            socket.NoDelay = true;
+            SetBufferSizes(socket, options.SocketReceiveBufferBytes, options.SocketSendBufferBytes);
+            await calls.ConnectAsync(peer, cancellationToken).ConfigureAwait(false);
+            return socket;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+        finally
+        {
+            calls.End();
         }
     }
 

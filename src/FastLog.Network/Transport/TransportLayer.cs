@@ -28,14 +28,14 @@ public abstract class TransportLayer
     protected TransportLayer(Socket socket)
     {
         ArgumentNullException.ThrowIfNull(socket);
-        Socket = socket;
+        (Socket, Calls) = (socket, SocketCalls.Of(socket));
         RemoteEndPoint = (IPEndPoint)socket.RemoteEndPoint!;
         LocalEndPoint = (IPEndPoint)socket.LocalEndPoint!;
     }
 
     /// <summary>For a transport without a socket, which overrides <see cref="Close"/>.</summary>
     protected TransportLayer(IPEndPoint localEndPoint, IPEndPoint remoteEndPoint) =>
-        (Socket, LocalEndPoint, RemoteEndPoint) = (null!, localEndPoint, remoteEndPoint);
+        (Socket, Calls, LocalEndPoint, RemoteEndPoint) = (null!, null!, localEndPoint, remoteEndPoint);
 
     /// <summary>The address of the peer.</summary>
     public IPEndPoint RemoteEndPoint { get; }
@@ -58,6 +58,9 @@ public abstract class TransportLayer
 
     /// <summary>The socket underneath.</summary>
     protected internal Socket Socket { get; }
+
+    /// <summary>All that waits for the socket.</summary>
+    protected SocketCalls Calls { get; }
 
     /// <summary>Agrees with the peer on keys and checks its certificate; awaited once, before anything is received or
     /// sent.</summary>
@@ -104,6 +107,7 @@ public abstract class TransportLayer
             // The peer closed first.
         }
 
+        Calls.End();
         Socket.Dispose();
     }
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using FastLog.Network.Transport;
 
 namespace FastLog.Security.Tls;
 
@@ -27,6 +28,8 @@ internal sealed class EncryptedStream : NetworkStream
 
     // The receiving task writes too, when the peer renegotiates.
     private readonly Lock _writing = new();
+    private readonly SemaphoreSlim _sending = new(1);
+    private readonly SocketCalls _calls;
     private ArraySegment<byte> _unsent;
     private ArraySegment<byte> _unread;
     private int _isReadAheadCounted;
@@ -34,8 +37,8 @@ internal sealed class EncryptedStream : NetworkStream
     private bool _hasReceived;
     private volatile bool _isDisposed;
 
-    public EncryptedStream(Socket socket)
-        : base(socket, ownsSocket: false) => socket.Blocking = false;
+    public EncryptedStream(Socket socket, SocketCalls calls)
+        : base(socket, ownsSocket: false) => (_calls, socket.Blocking) = (calls, false);
 
     /// <summary>Whether what it sent first begins no handshake.</summary>
     public bool IsPlaintext { get; private set; }
@@ -57,7 +60,7 @@ internal sealed class EncryptedStream : NetworkStream
     {
         if (!IsEstablished)
         {
-            return base.WriteAsync(buffer, cancellationToken);
+            return SendAllAsync(buffer, cancellationToken);
         }
 
         lock (_writing)
@@ -83,7 +86,7 @@ internal sealed class EncryptedStream : NetworkStream
     /// <summary>A flush that allocates nothing.</summary>
     public ValueTask SendWrittenAsync()
     {
-        // The socket keeps sends in the order in which they begin.
+        // Sends take their turns in the order in which they begin.
         lock (_writing)
         {
             var written = _unsent;
@@ -100,6 +103,8 @@ internal sealed class EncryptedStream : NetworkStream
         base.Dispose(disposing);
     }
 
+    private static IOException Broke(SocketException cause) => new("the connection broke", cause);
+
     private static void Return(ArraySegment<byte> bytes)
     {
         if (bytes.Array is { } array)
@@ -111,18 +116,46 @@ internal sealed class EncryptedStream : NetworkStream
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     private async ValueTask SendAsync(ArraySegment<byte> bytes)
     {
-        await base.WriteAsync(bytes).ConfigureAwait(false);
+        await SendAllAsync(bytes, default).ConfigureAwait(false);
         Return(bytes);
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    private async ValueTask SendAllAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    {
+        await _sending.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            while (!bytes.IsEmpty)
+            {
+                bytes = bytes[await _calls.SendAsync(bytes, cancellationToken).ConfigureAwait(false)..];
+            }
+        }
+        catch (SocketException e)
+        {
+            throw Broke(e);
+        }
+        finally
+        {
+            _sending.Release();
+        }
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<int> ReadAheadAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
-        while (!_expectsMore || !TryReceive())
+        try
         {
-            // A read of nothing waits for bytes without a buffer.
-            _ = await base.ReadAsync(Memory<byte>.Empty, cancellationToken).ConfigureAwait(false);
-            _expectsMore = true;
+            while (!_expectsMore || !TryReceive())
+            {
+                // A read of nothing waits for bytes without a buffer.
+                _ = await _calls.ReceiveAsync(Memory<byte>.Empty, cancellationToken).ConfigureAwait(false);
+                _expectsMore = true;
+            }
+        }
+        catch (SocketException e)
+        {
+            throw Broke(e);
         }
 
         return TakeUnread(buffer.Span);
@@ -133,7 +166,7 @@ internal sealed class EncryptedStream : NetworkStream
     {
         var readsAhead = Volatile.Read(ref _readAheadsCount) < ReadAheadsCountMax;
         var array = ArrayPool<byte>.Shared.Rent(readsAhead ? ReadAheadBytes : RecordBytes);
-        var received = Socket.Receive(array.AsSpan(), SocketFlags.None, out var error);
+        var received = _calls.Receive(array, out var error);
         _expectsMore = received == array.Length;
         if (error == SocketError.Success)
         {
@@ -147,9 +180,7 @@ internal sealed class EncryptedStream : NetworkStream
         }
 
         Return(array);
-        return error == SocketError.WouldBlock
-            ? false
-            : throw new IOException("the connection broke", new SocketException((int)error));
+        return error == SocketError.WouldBlock ? false : throw new SocketException((int)error);
     }
 
     private int TakeUnread(Span<byte> buffer)
@@ -189,7 +220,16 @@ internal sealed class EncryptedStream : NetworkStream
 
     private async ValueTask<int> ReadInPoolAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
-        var read = await base.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+        int read;
+        try
+        {
+            read = await _calls.ReceiveAsync(buffer, cancellationToken).ConfigureAwait(false);
+        }
+        catch (SocketException e)
+        {
+            throw Broke(e);
+        }
+
         if (read > 0 && !_hasReceived)
         {
             _hasReceived = true;

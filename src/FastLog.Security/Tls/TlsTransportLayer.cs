@@ -32,7 +32,7 @@ internal sealed class TlsTransportLayer : TransportLayer
     {
         try
         {
-            _encrypted = new EncryptedStream(socket);
+            _encrypted = new EncryptedStream(socket, Calls);
         }
         catch (IOException)
         {
