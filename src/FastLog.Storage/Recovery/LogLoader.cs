@@ -145,8 +145,8 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
         }
 
         // The quorum checks and repairs the offsets of the metadata log itself.
-        if (isLast && found is { Problem: null, EndsAfterGap: true } && !MayHaveGaps && !partition.IsMetadata
-            && found.NextOffset > request.PromisedEnd)
+        if (isLast && !MayHaveGaps && !partition.IsMetadata && found.NextOffset > request.PromisedEnd
+            && EndsAfterGap(segment, size, found))
         {
             found = WalkToMisplacedEnd(segment, size, crcFrom, isTrusted);
         }
@@ -204,12 +204,16 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
             : found;
     }
 
+    // The zeros that fill the last block of a direct write may follow that batch.
+    private static bool EndsAfterGap(LogSegment segment, long size, in SegmentScanResult found) =>
+        found.EndsAfterGap && (found.Problem is null || segment.Log.File.IsZeroFrom(found.SizeInBytes, size));
+
     // No batch follows the last one to tell against its base offset. But a replica notes a gap before it copies one,
     // so a gap that no checkpoint confirms is damage. The batch was written whole, and may have been acknowledged.
     private SegmentScanResult WalkToMisplacedEnd(LogSegment segment, long size, long crcFrom, bool isTrusted)
     {
         var found = WalkAnew(size);
-        if (found is not { Problem: null, EndsAfterGap: true })
+        if (!EndsAfterGap(segment, size, found))
         {
             return found;
         }
