@@ -13,13 +13,11 @@ public readonly ref struct DiskAccess
     [ThreadStatic]
     private static bool _isMemoryOnly;
 
-    private readonly Rights? _replaced;
+    private readonly Rights _replaced;
     private readonly bool _wasMemoryOnly;
 
-    private DiskAccess(Rights rights)
-        : this(isMemoryOnly: false) => (_replaced, _granted) = (_granted, rights);
-
-    private DiskAccess(bool isMemoryOnly) => (_wasMemoryOnly, _isMemoryOnly) = (_isMemoryOnly, isMemoryOnly);
+    private DiskAccess(Rights rights) =>
+        (_replaced, _granted, _wasMemoryOnly, _isMemoryOnly) = (_granted, rights, _isMemoryOnly, false);
 
     /// <summary>Whether the thread is in a scope of <see cref="MemoryOnly"/>.</summary>
     public static bool IsMemoryOnly => _isMemoryOnly;
@@ -40,7 +38,12 @@ public readonly ref struct DiskAccess
     /// Has reads use only the tail cache and the page cache. One that would wait throws
     /// <see cref="NeedsDiskException"/> and leaves nothing behind, so the caller can repeat it on the disk's executor.
     /// </summary>
-    public static DiskAccess MemoryOnly() => new(isMemoryOnly: true);
+    public static MemoryOnlyScope MemoryOnly()
+    {
+        var scope = new MemoryOnlyScope(isOutermost: !_isMemoryOnly);
+        _isMemoryOnly = true;
+        return scope;
+    }
 
     /// <summary>For code that serves the whole node on a disk's thread, or holds a lock that others need.</summary>
     public static DiskAccess None() => new(rights: default);
@@ -69,14 +72,7 @@ public readonly ref struct DiskAccess
         rights.Ticket?.WaitsFor = disk.Progress;
     }
 
-    public void Dispose()
-    {
-        _isMemoryOnly = _wasMemoryOnly;
-        if (_replaced.HasValue)
-        {
-            _granted = _replaced.Value;
-        }
-    }
+    public void Dispose() => (_granted, _isMemoryOnly) = (_replaced, _wasMemoryOnly);
 
     internal static bool Allows(DiskExecutor disk) => Current.Disk == disk || Current.OtherDisk == disk;
 
@@ -85,6 +81,18 @@ public readonly ref struct DiskAccess
 
     internal static DiskAccess Add(DiskExecutor disk) =>
         new(Allows(disk) ? Current : Current with { Disk = disk, OtherDisk = Current.Disk });
+
+    /// <summary>See <see cref="MemoryOnly"/>.</summary>
+    public readonly ref struct MemoryOnlyScope(bool isOutermost)
+    {
+        public void Dispose()
+        {
+            if (isOutermost)
+            {
+                _isMemoryOnly = false;
+            }
+        }
+    }
 
     private readonly record struct Rights(
         DiskExecutor? Disk, DiskExecutor? OtherDisk, DiskClass Kind, QueueProgress.Ticket? Ticket);

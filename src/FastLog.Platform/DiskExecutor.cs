@@ -33,6 +33,10 @@ public sealed class DiskExecutor(string path) : IDiskQueue
     private int _workersCount;
     private bool _isClosed;
 
+    /// <summary>Raised by a thread of the disk after each round of commits, before the answers leave. A handler must be
+    /// quick, and must not throw.</summary>
+    public event Action? Committed;
+
     public string Path => path;
 
     /// <summary>What the disk can do, and how much of that is in use.</summary>
@@ -55,6 +59,9 @@ public sealed class DiskExecutor(string path) : IDiskQueue
             return _schedule.IsFull(kind) && _environment.Time.GetElapsedTime(_movedAt[(int)kind]) >= HangingTime;
         }
     }
+
+    /// <summary>Raises <see cref="Committed"/>.</summary>
+    public void NoteCommitted() => Committed?.Invoke();
 
     /// <summary>Starts the first thread, because later the process may have none to spare.</summary>
     public void Start() => _ = this.RunAsync(DiskClass.Maintenance, () => { });

@@ -1,10 +1,12 @@
+using System.Runtime.InteropServices;
 using FastLog.Platform;
 
 namespace FastLog.Records;
 
 /// <summary>
 /// Lets a thread do the first piece of work that it gives rise to, once it is through with its own. Waking a thread of
-/// the pool costs more than sending a short answer. All further pieces go to the pool, so the thread is soon back.
+/// the pool costs more than sending a short answer. All further pieces go to the pool then, so the thread is soon back.
+/// They go together: a round of commits that completes 100 requests wakes one thread for each core, at most.
 /// <para>A request that was woken takes longer than an answer, so a thread offers itself for those separately.</para>
 /// </summary>
 public readonly ref struct FollowUp : IDisposable
@@ -28,7 +30,17 @@ public readonly ref struct FollowUp : IDisposable
 
     /// <summary>Has work done soon, but never inside this call. The work must be short, and neither wait nor
     /// throw.</summary>
-    public static void Queue(IThreadPoolWorkItem work) => TakeOrQueue(_answers, work);
+    public static void Queue(IThreadPoolWorkItem work)
+    {
+        if (_answers is not { IsOpen: true } answers)
+        {
+            NodeEnvironment.Current.Queue(work);
+        }
+        else if (!answers.TryTake(work))
+        {
+            answers.LeftAnswers.Add(work);
+        }
+    }
 
     /// <summary>Ends the offer and does the work that was taken.</summary>
     public void Dispose() => _opened?.Close();
@@ -43,16 +55,34 @@ public readonly ref struct FollowUp : IDisposable
 
     /// <summary>Has work done when this thread's offer ends, however many pieces it has taken. It suits the few short
     /// steps that should come after all that the thread has done.</summary>
-    public static void QueueBrief(IThreadPoolWorkItem work) => TakeOrQueue(_answers, work, isBrief: true);
-
-    /// <summary>Has a request that waited served soon, but never inside this call.</summary>
-    public static void QueueWoken(IThreadPoolWorkItem request) => TakeOrQueue(_woken, request);
-
-    private static void TakeOrQueue(TakenWork? taken, IThreadPoolWorkItem work, bool isBrief = false)
+    public static void QueueBrief(IThreadPoolWorkItem work)
     {
-        if (taken?.TryAdd(work, isBrief) != true)
+        if (_answers is { IsOpen: true } answers)
+        {
+            answers.TakeBrief(work);
+        }
+        else
         {
             NodeEnvironment.Current.Queue(work);
+        }
+    }
+
+    /// <summary>Has a request that waited served soon, but never inside this call. Within a round of commits it starts
+    /// after that round, so that a fetch finds all of its partitions moved.</summary>
+    public static void QueueWoken(IThreadPoolWorkItem request)
+    {
+        if (_woken is { IsOpen: true } woken && woken.TryTake(request))
+        {
+            return;
+        }
+
+        if (_answers is { IsOpen: true } answers)
+        {
+            answers.LeftRequests.Add(request);
+        }
+        else
+        {
+            NodeEnvironment.Current.Queue(request);
         }
     }
 
@@ -63,21 +93,33 @@ public readonly ref struct FollowUp : IDisposable
 
         public bool IsOpen { get; set; }
 
-        public bool TryAdd(IThreadPoolWorkItem work, bool isBrief)
+        /// <summary>Short work for the pool.</summary>
+        public List<IThreadPoolWorkItem> LeftAnswers { get; } = [];
+
+        /// <summary>Longer work for the pool, of which each piece may need a core.</summary>
+        public List<IThreadPoolWorkItem> LeftRequests { get; } = [];
+
+        public bool TryTake(IThreadPoolWorkItem work)
         {
-            if (!IsOpen || (_count == countMax && !isBrief))
+            if (_count == countMax)
             {
                 return false;
             }
 
-            _count += isBrief ? 0 : 1;
             _pieces.Enqueue(work);
+            _count++;
             return true;
         }
+
+        public void TakeBrief(IThreadPoolWorkItem work) => _pieces.Enqueue(work);
 
         public void Close()
         {
             (IsOpen, _count) = (false, 0);
+            WorkList.QueueAll(CollectionsMarshal.AsSpan(LeftAnswers));
+            LeftAnswers.Clear();
+            LeftRequests.ForEach(static request => NodeEnvironment.Current.Queue(request));
+            LeftRequests.Clear();
             while (_pieces.TryDequeue(out var work))
             {
                 // The work may serve any partition, so it must not wait even for this thread's own disk.

@@ -27,6 +27,36 @@ public sealed class FollowUpTests
     }
 
     [Fact]
+    public async Task The_answers_and_fetches_of_a_round_start_when_it_is_over_and_a_few_answers_share_one_thread()
+    {
+        var (own, fetch) = (new Work(), new Work());
+        var others = Enumerable.Range(0, 7).Select(_ => new Work()).ToList();
+        using (FollowUp.Offer())
+        {
+            FollowUp.Queue(own);
+            FollowUp.QueueWoken(fetch);
+            others.ForEach(FollowUp.Queue);
+            Assert.DoesNotContain([fetch, .. others], work => work.Task.IsCompleted);
+        }
+
+        Assert.Single((await Task.WhenAll(others.Select(work => work.Task))).Distinct());
+        Assert.True((await fetch.Task).IsThreadPoolThread);
+    }
+
+    [Fact]
+    public async Task Each_answer_of_a_large_round_is_sent_once()
+    {
+        var works = Enumerable.Range(0, 1_003).Select(_ => new Work()).ToList();
+        using (FollowUp.Offer())
+        {
+            works.ForEach(FollowUp.Queue);
+        }
+
+        var threads = await Task.WhenAll(works.Select(work => work.Task));
+        Assert.InRange(threads.Distinct().Count(), 1, 1 + Environment.ProcessorCount);
+    }
+
+    [Fact]
     public void An_offer_within_another_leaves_the_work_to_the_outer_one()
     {
         var work = new Work();

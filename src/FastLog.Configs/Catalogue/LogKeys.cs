@@ -72,7 +72,7 @@ internal static class LogKeys
             "FastLog's own: how much of a segment's end stays in the page cache once it is synced; -1 leaves that " +
             "to the system. Writes cost less, and consumers that lag by more read from the disk.").Used(),
         IntKey("log.append.buffer.bytes", "268435456", Between(0, 1073741824), Low, ReadOnly,
-            "FastLog's own: the most memory in each log directory for the newest records of busy partitions, which "
+            "FastLog's own: the most memory in each log directory for the newest records of partitions, which "
             + "are read from there and written in large pieces; 0 writes each append at once. The default "
             + "follows the machine, and all directories share 1/32 of its memory at most.").Used(),
         LongKey("log.append.history.bytes", "0", Between(0, 1L << 40), Low, ReadOnly,

@@ -12,6 +12,10 @@ public sealed class LeaderEpochCache
     private bool _isDirty;
     private bool _hasStartMoved;
 
+    // The last entry as Assign has left it, so that the appends of that epoch take no lock; -1 after another change.
+    private volatile int _assignedEpoch = -1;
+    private long _assignedStart;
+
     // Entries from here on are new. While no record lies behind them they can be forgotten: a leader assigns its epoch
     // anew, and a broker that starts with many idle logs has no table to write for any of them.
     private long _unstoredFrom = long.MaxValue;
@@ -45,19 +49,23 @@ public sealed class LeaderEpochCache
     /// <summary>An epoch starts at an offset; conflicting later entries make way. Known epochs change nothing.</summary>
     public void Assign(int epoch, long startOffset)
     {
-        if (epoch < 0)
+        if (epoch < 0 || (epoch == _assignedEpoch && startOffset >= _assignedStart))
             return;
         lock (_lock)
         {
             // A leader that wrote nothing may go on to copy the epoch before its own, which keeps its start then.
             while (_entries.Count > 0 && _entries[^1].Epoch > epoch && _entries[^1].StartOffset >= startOffset)
                 RemoveLast();
-            if (_entries.Count > 0 && _entries[^1].Epoch == epoch && _entries[^1].StartOffset <= startOffset)
-                return;
-            while (_entries.Count > 0 && (_entries[^1].Epoch >= epoch || _entries[^1].StartOffset >= startOffset))
-                RemoveLast();
-            _entries.Add(new EpochEntry(epoch, startOffset));
-            _unstoredFrom = Math.Min(_unstoredFrom, startOffset);
+            if (_entries.Count == 0 || _entries[^1].Epoch != epoch || _entries[^1].StartOffset > startOffset)
+            {
+                while (_entries.Count > 0 && (_entries[^1].Epoch >= epoch || _entries[^1].StartOffset >= startOffset))
+                    RemoveLast();
+                _entries.Add(new EpochEntry(epoch, startOffset));
+                _unstoredFrom = Math.Min(_unstoredFrom, startOffset);
+            }
+
+            _assignedStart = _entries[^1].StartOffset;
+            _assignedEpoch = epoch;
         }
     }
 
@@ -84,7 +92,7 @@ public sealed class LeaderEpochCache
             {
                 _entries.RemoveAll(entry => entry.Epoch == lost.Epoch || entry.StartOffset == lost.StartOffset);
                 _entries.Insert(FloorByOffset(lost.StartOffset) + 1, lost);
-                _isDirty = true;
+                (_isDirty, _assignedEpoch) = (true, -1);
             }
         }
     }
@@ -110,7 +118,7 @@ public sealed class LeaderEpochCache
             EpochEntry inForce = _entries[floor];
             _entries.RemoveRange(0, floor);
             _entries[0] = inForce with { StartOffset = startOffset };
-            _hasStartMoved = true;
+            (_hasStartMoved, _assignedEpoch) = (true, -1);
         }
     }
 
@@ -198,6 +206,7 @@ public sealed class LeaderEpochCache
     {
         _isDirty |= _entries[^1].StartOffset < _unstoredFrom;
         _entries.RemoveAt(_entries.Count - 1);
+        _assignedEpoch = -1;
     }
 
     private int FloorByOffset(long offset)

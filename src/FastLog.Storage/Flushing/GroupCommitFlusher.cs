@@ -344,14 +344,7 @@ internal sealed class GroupCommitFlusher
 
         sleeper?.Wake();
         var cpuBefore = cpuWeight > 0 ? ThreadCpu.ReadSeconds() : 0;
-        if (step.Commits.Count > 0)
-        {
-            _home.SyncNames();
-        }
-
-        var tally = !step.IsJournal ? WriteSegments(step.Commits, step.CatchUps)
-            : runner.JournalStep.TryBegin(step.Commits) ? runner.JournalStep.End()
-            : default;
+        var tally = Commit(runner);
         if (tally.LogsCount > 0)
         {
             Metrics?.Record(runner.MeasuredFrom, (int)tally.LogsCount, tally.SizeInBytes);
@@ -362,9 +355,28 @@ internal sealed class GroupCommitFlusher
         return 0;
     }
 
+    private CommitTally Commit(Runner runner)
+    {
+        var step = runner.Step;
+        if (step.Commits.Count > 0)
+        {
+            _home.SyncNames();
+        }
+
+        using var answers = FollowUp.Offer();
+        var tally = !step.IsJournal ? WriteSegments(step.Commits, step.CatchUps)
+            : runner.JournalStep.TryBegin(step.Commits) ? runner.JournalStep.End()
+            : default;
+        if (step.Commits.Count > 0)
+        {
+            _resources.Disk.NoteCommitted();
+        }
+
+        return tally;
+    }
+
     private CommitTally WriteSegments(List<IScheduledLog> commits, List<IScheduledLog> catchUps)
     {
-        using var answer = FollowUp.Offer();
         lock (_segmentLock)
         {
             return _segmentStep.Run(commits, catchUps);

@@ -19,8 +19,14 @@ internal sealed class JournalRemains(long start)
     /// <param name="end">Where the entry that says so ends.</param>
     public void BeginUse(long end)
     {
-        var last = Present;
-        _uses.RemoveAll(use => use != last && (use.End <= last.End || use.DueMs == Never));
+        for (var i = _uses.Count - 2; i >= 0; i--)
+        {
+            if (_uses[i].End <= Present.End || _uses[i].DueMs == Never)
+            {
+                _uses.RemoveAt(i);
+            }
+        }
+
         _uses.Add(new() { End = end });
     }
 

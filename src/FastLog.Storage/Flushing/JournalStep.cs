@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using FastLog.Records;
 using FastLog.Storage.Parts;
 
 namespace FastLog.Storage.Flushing;
@@ -64,7 +63,6 @@ internal sealed class JournalStep(ILogHome home, CommitJournal? journal, Lock or
         CommitTally tally = default;
         var flushes = CollectionsMarshal.AsSpan(_flushes);
         var isDurable = journal!.TryEnd(Round, flushes);
-        using var answer = FollowUp.Offer();
         foreach (ref readonly var flush in flushes)
         {
             flush.Log.CompleteFlush(flush, isInFile: false);

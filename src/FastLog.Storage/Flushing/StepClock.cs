@@ -11,7 +11,7 @@ internal readonly record struct StepTime(double CpuSeconds, double ElapsedSecond
 /// </summary>
 internal sealed class StepClock(TimeProvider time)
 {
-    private const int SamplesPerSecond = 100;
+    private const int SamplesPerSecond = 10;
 
     private double _cpuSeconds;
     private long _elapsed;
@@ -20,6 +20,7 @@ internal sealed class StepClock(TimeProvider time)
     private long _periodBeganAt = time.GetTimestamp();
     private int _periodStepsCount;
     private int _stride = 1;
+    private int _unsampledCount;
 
     public StepTime Read()
     {
@@ -39,7 +40,10 @@ internal sealed class StepClock(TimeProvider time)
             (_periodBeganAt, _periodStepsCount) = (_countedUntil, 0);
         }
 
-        return ++_periodStepsCount % _stride == 0 ? _stride : 0;
+        _periodStepsCount++;
+        var weight = ++_unsampledCount < _stride ? 0 : _unsampledCount;
+        _unsampledCount -= weight;
+        return weight;
     }
 
     /// <param name="cpuSeconds">The CPU time of the steps that this one stands for.</param>

@@ -29,6 +29,9 @@ public sealed class CachedTail(TailCache cache)
     private long _end;
     private long _evictedEnd;
     private int _clearsCount;
+
+    // The chunk of the end, until the tail is closed or cleared. It can be evicted meanwhile only once it is full.
+    private volatile Chunk? _open;
     private bool _hasEnded;
 
     /// <summary>The range that is only here; empty when the file has all.</summary>
@@ -38,7 +41,7 @@ public sealed class CachedTail(TailCache cache)
         {
             lock (_lock)
             {
-                return (_writtenEnd, _end);
+                return (_writtenEnd, Volatile.Read(ref _end));
             }
         }
     }
@@ -53,6 +56,9 @@ public sealed class CachedTail(TailCache cache)
             return start < end ? start : long.MaxValue;
         }
     }
+
+    /// <summary>Whether it holds on to its last chunk, for the next append.</summary>
+    public bool IsOpen => _open is not null;
 
     /// <summary>Where the bytes end that were here and are gone.</summary>
     public long EvictedEnd => Volatile.Read(ref _evictedEnd);
@@ -70,8 +76,8 @@ public sealed class CachedTail(TailCache cache)
         long position, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload, bool isHistory = false)
     {
         var end = position + head.Length + payload.Length;
-        Chunk? chunk;
-        while ((chunk = TryCover(position, end, isHistory, out var lack)) is null)
+        var chunk = FindOpenChunk(position, end, isHistory &= cache.History is not null);
+        while (chunk is null && (chunk = TryCover(position, end, isHistory, out var lack)) is null)
         {
             if (!(lack.Ring?.TryAdvance(lack.Count) ?? cache.TryEvict()))
             {
@@ -81,15 +87,19 @@ public sealed class CachedTail(TailCache cache)
 
         // Nobody else looks behind the end, or takes the chunks there away.
         Copy(head, ref chunk, ref position);
-        foreach (var part in payload)
+        if (payload.IsSingleSegment)
         {
-            Copy(part.Span, ref chunk, ref position);
+            Copy(payload.FirstSpan, ref chunk, ref position);
+        }
+        else
+        {
+            foreach (var part in payload)
+            {
+                Copy(part.Span, ref chunk, ref position);
+            }
         }
 
-        lock (_lock)
-        {
-            _end = end;
-        }
+        Volatile.Write(ref _end, end);
 
         return true;
     }
@@ -100,40 +110,32 @@ public sealed class CachedTail(TailCache cache)
     {
         while (true)
         {
-            long start, end;
-            int inFileBytes, clearsCount;
-            Chunk first;
-            lock (_lock)
+            // Any of these may be out of date. The copy counts only if no chunk was given back meanwhile.
+            var clearsCount = Volatile.Read(ref _clearsCount);
+            var (tailEnd, tailStart) = (Volatile.Read(ref _end), Volatile.Read(ref _start));
+            var inFileBytes = tailStart >= tailEnd ? destination.Length
+                : (int)Math.Clamp(tailStart - position, 0, destination.Length);
+            var (start, end) = (position + inFileBytes, Math.Min(tailEnd, position + destination.Length));
+            if (start >= end)
             {
-                if (_start == _end)
-                {
-                    return (destination.Length, 0);
-                }
-
-                inFileBytes = (int)Math.Clamp(_start - position, 0, destination.Length);
-                (start, end) = (position + inFileBytes, Math.Min(_end, position + destination.Length));
-                if (start >= end)
-                {
-                    return (inFileBytes, 0);
-                }
-
-                (first, clearsCount) = (ChunkAt(start), _clearsCount);
+                return (inFileBytes, 0);
             }
 
-            // Appends need the lock, so the copy runs without it. It counts only if no chunk was given back meanwhile.
+            var first = FindChunk(start, clearsCount);
             var copy = destination.Slice(inFileBytes, (int)(end - start));
             CopyFrom(first, (int)(start % ChunkBytes), copy);
-            Interlocked.MemoryBarrier();
+            Volatile.ReadBarrier();
             var lostEnd = FindLostEnd(first, start, end);
+            Volatile.ReadBarrier();
+            if (lostEnd == 0 && StillHas(start, clearsCount))
+            {
+                return (inFileBytes, copy.Length);
+            }
+
             lock (_lock)
             {
-                if (_start <= start && _clearsCount == clearsCount)
+                if (StillHas(start, clearsCount))
                 {
-                    if (lostEnd == 0)
-                    {
-                        return (inFileBytes, copy.Length);
-                    }
-
                     Evict(lostEnd);
                 }
             }
@@ -194,6 +196,7 @@ public sealed class CachedTail(TailCache cache)
         {
             var freesChunk = hasEnded || end / ChunkBytes > _writtenEnd / ChunkBytes;
             (_writtenEnd, _hasEnded) = (end, hasEnded);
+            SetOpen(hasEnded ? null : _open);
             if (!isKept && !HasHistory)
             {
                 Evict(end);
@@ -202,6 +205,18 @@ public sealed class CachedTail(TailCache cache)
             {
                 SealBefore(hasEnded && end == _end ? _chunks.Count : IndexAt(end));
                 cache.NoteKept(this, end);
+            }
+        }
+    }
+
+    /// <summary>Lets the last chunk go like the others, if the file has all of it. No append is under way.</summary>
+    public void Close(bool isKept)
+    {
+        lock (_lock)
+        {
+            if (!_hasEnded && _chunks.Count > 0 && _writtenEnd == _end)
+            {
+                MarkWritten(_end, isKept, hasEnded: true);
             }
         }
     }
@@ -217,8 +232,10 @@ public sealed class CachedTail(TailCache cache)
             }
             else if (Math.Min(end, _writtenEnd) / ChunkBytes * ChunkBytes is var start && start > _start)
             {
+                // Readers learn of it before another log can get the chunks.
+                Volatile.Write(ref _evictedEnd, start);
+                Interlocked.Exchange(ref _start, start);
                 GiveBack((int)((start - _chunks[_first].RunningIndex) / ChunkBytes));
-                _evictedEnd = _start = start;
             }
         }
     }
@@ -238,10 +255,14 @@ public sealed class CachedTail(TailCache cache)
     {
         lock (_lock)
         {
+            var end = Math.Min(_end, lengthMax);
+            Volatile.Write(ref _evictedEnd, end);
+            Volatile.Write(ref _end, end);
+            Volatile.Write(ref _start, end);
+            Interlocked.Increment(ref _clearsCount);
+            (_writtenEnd, _history) = (end, default);
+            SetOpen(null);
             GiveBack(_chunks.Count - _first);
-            _clearsCount++;
-            _history = default;
-            _evictedEnd = _start = _writtenEnd = _end = Math.Min(_end, lengthMax);
         }
     }
 
@@ -288,6 +309,50 @@ public sealed class CachedTail(TailCache cache)
         return lostEnd;
     }
 
+    private bool StillHas(long position, int clearsCount) =>
+        Volatile.Read(ref _start) <= position && Volatile.Read(ref _clearsCount) == clearsCount;
+
+    // Most readers want the newest bytes, and take no lock for those.
+    private Chunk? FindChunk(long position, int clearsCount)
+    {
+        if (_open is { } open && open.RunningIndex == position - (position % ChunkBytes))
+        {
+            return open;
+        }
+
+        lock (_lock)
+        {
+            return StillHas(position, clearsCount) ? ChunkAt(position) : null;
+        }
+    }
+
+    // Most small appends fit into the open chunk, and take no lock.
+    private Chunk? FindOpenChunk(long start, long end, bool isHistory)
+    {
+        var isWithinChunk = start % ChunkBytes != 0 && (end - 1) / ChunkBytes == start / ChunkBytes;
+        if (_open is not { } open || start != _end || !isWithinChunk || (isHistory && !HasHistory))
+        {
+            return null;
+        }
+
+        if (isHistory)
+        {
+            Volatile.Write(ref _history.End, end);
+        }
+
+        return open;
+    }
+
+    private void SetOpen(Chunk? chunk)
+    {
+        if (IsOpen != (chunk is not null))
+        {
+            cache.CountOpenTails(IsOpen ? -1 : 1);
+        }
+
+        _open = chunk;
+    }
+
     // Gives the chunk in which the range starts.
     private Chunk? TryCover(long start, long end, bool isHistory, out (HistoryRing? Ring, int Count) lack)
     {
@@ -306,10 +371,13 @@ public sealed class CachedTail(TailCache cache)
 
             if (before == 0)
             {
-                _start = _writtenEnd = _end = start;
+                // In this order, a reader without the lock never sees a range that the tail lacks.
+                Volatile.Write(ref _end, Math.Min(_end, start));
+                Volatile.Write(ref _start, start);
+                Volatile.Write(ref _end, _writtenEnd = start);
             }
 
-            if (isHistory && ring is not null)
+            if (isHistory)
             {
                 _history = (HasHistory ? _history.Start : position, end);
             }
@@ -319,6 +387,7 @@ public sealed class CachedTail(TailCache cache)
                 _chunks[i].PlaceAt(position, i > 0 ? _chunks[i - 1] : null);
             }
 
+            SetOpen(_chunks[^1]);
             return ChunkAt(start);
         }
     }

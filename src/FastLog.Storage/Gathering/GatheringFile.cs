@@ -36,6 +36,13 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
     private volatile bool _wasWrittenOut;
     private volatile bool _wasRefusedSpace;
     private long _reservedEnd;
+
+    // A refused reservation may keep a part of the space, so this is how far any was asked for.
+    private long _claimedEnd;
+
+    // Where the zeros end that have filled the last block of a direct write.
+    private long _paddedEnd;
+    private long _aheadBytesMax;
     private long _expectedLength;
     private long _directEnd;
     private long _writingEnd;
@@ -67,9 +74,6 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
     /// <summary>Written to and not synced since.</summary>
     public bool IsDirty => WrittenEnd != long.MaxValue || file.IsDirty;
 
-    /// <summary>Behind the records lies reserved space, and perhaps the zeros of a direct write.</summary>
-    public bool HasSlack => Volatile.Read(ref _reservedEnd) > 0 || _wasRefusedSpace;
-
     public int Read(long position, Span<byte> buffer)
     {
         var (inFileBytes, copiedBytes) = _gathered?.CopyTo(position, buffer) ?? (buffer.Length, 0);
@@ -79,14 +83,14 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
 
     /// <summary>Appends in memory; false when there is no memory or no space for it.</summary>
     public bool TryGather(
-        long position,
-        ReadOnlySpan<byte> head,
-        in ReadOnlySequence<byte> payload,
-        TailCache cache,
-        Readers readers,
-        bool isRead,
-        long fullBytes)
+        long position, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload, TailCache cache, in TailNeeds needs)
     {
+        if (_gathered is not { IsOpen: true } && !cache.HasRoomForTail)
+        {
+            return false;
+        }
+
+        _aheadBytesMax = needs.AheadBytesMax;
         var sizeInBytes = head.Length + payload.Length;
         if (position + sizeInBytes > Volatile.Read(ref _reservedEnd))
         {
@@ -98,7 +102,7 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
             lock (_writing)
             {
                 var backlogBytes = position - Math.Min(position, WrittenEnd);
-                _expectedLength = fullBytes - sizeInBytes;
+                _expectedLength = needs.FullBytes - sizeInBytes;
                 if (!TryReserve(position, sizeInBytes, AheadBytes(position, sizeInBytes + backlogBytes)))
                 {
                     return false;
@@ -110,11 +114,38 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
         file.EnsureOpen();
 
         // The zeros behind a direct write must not take the file beyond the positions of an index.
-        _isDirect = cache.Options.IsDirectWriteEnabled && readers < device.CachedFrom
+        var mayBeDirect = cache.Options.IsDirectWriteEnabled && needs.Readers < device.CachedFrom
             && position + sizeInBytes < int.MaxValue - BlockBytes;
-        _isRead = isRead || readers > Readers.AtTail;
-        var isHistory = _isDirect && readers != Readers.Elsewhere;
-        return (_gathered ??= new CachedTail(cache)).TryAdd(position, head, payload, isHistory);
+
+        // A log that closes its tail between its appends would read its last block back for each direct write. That
+        // pays only on a device at its limit, which cannot wait for the page cache.
+        var gathered = _gathered ??= new CachedTail(cache);
+        var isLargeAndAligned = position % BlockBytes == 0 && sizeInBytes >= DirectBytesMin;
+        _isDirect = mayBeDirect && (gathered.IsOpen || isLargeAndAligned || device.AreRequestsScarce);
+        _isRead = needs.IsRead || needs.Readers > Readers.AtTail;
+        return gathered.TryAdd(position, head, payload, isHistory: mayBeDirect && needs.Readers != Readers.Elsewhere);
+    }
+
+    /// <summary>Lets the last chunk go like the others, if the file has all of it. No append is under way.</summary>
+    public void CloseTail() => _gathered?.Close(isKept: _isRead);
+
+    /// <summary>Ends gathering for now, unless that takes a <see cref="Truncate"/>.</summary>
+    /// <param name="length">Where the records end.</param>
+    /// <returns>False if reserved space or the zeros of a direct write lie behind the records.</returns>
+    public bool TryRest(long length)
+    {
+        lock (_writing)
+        {
+            WriteOutExactly();
+            CloseTail();
+            if (_claimedEnd > WholeBlocks(length) || _paddedEnd > length)
+            {
+                return false;
+            }
+
+            _wasRefusedSpace = false;
+            return true;
+        }
     }
 
     /// <summary>Appends to the file itself, behind all that was gathered.</summary>
@@ -243,7 +274,7 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
             file.Truncate(length);
             Volatile.Write(ref _directEnd, Math.Min(_directEnd, length));
             Volatile.Write(ref _reservedEnd, 0);
-            _wasRefusedSpace = false;
+            (_claimedEnd, _paddedEnd, _wasRefusedSpace) = (0, 0, false);
         }
     }
 
@@ -277,7 +308,8 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
         var isDiskBusy = _isDirect && device.CachedFrom > Readers.AtTail;
         var bytesMax = Math.Max(ExtentBytes, (isDiskBusy ? ReservedDirectWritesMax : ReservedWritesMax) * writeBytes);
         var bytes = Math.Clamp(isDiskBusy ? 8 * position : position / 4, ReservedWritesMin * writeBytes, bytesMax);
-        return Math.Clamp(bytes, ReserveBytesMin, ReserveBytesMax);
+        // A first reservation shows whether the file system takes any, and leaves nothing to give back if it does not.
+        return _reservedEnd == 0 ? 0 : Math.Min(_aheadBytesMax, Math.Clamp(bytes, ReserveBytesMin, ReserveBytesMax));
     }
 
     private static long WholeBlocks(long length) => (length + BlockBytes - 1) / BlockBytes * BlockBytes;
@@ -338,7 +370,7 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
         {
             position = start - (start % BlockBytes);
             gathered.ReachBackTo(position, file);
-            bytes = gathered.Slice(position, end);
+            (bytes, _paddedEnd) = (gathered.Slice(position, end), WholeBlocks(end));
             return true;
         }
         else
@@ -400,7 +432,8 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
             return true;
         }
 
-        // A refused reservation may keep a part of the space, so there is no second one before the file is trimmed.
+        // After a refusal there is no second try before the file is trimmed, or the log has rested.
+        _claimedEnd = _wasRefusedSpace ? _claimedEnd : end;
         if (_wasRefusedSpace || !file.TryReserve(start, end - start))
         {
             _wasRefusedSpace = true;

@@ -3,7 +3,7 @@ using System.Numerics;
 namespace FastLog.Storage.Gathering;
 
 /// <summary>
-/// The memory that holds the ends of one directory's busy logs. It is lent in chunks, the lowest free ones first: so a
+/// The memory that holds the ends of one directory's logs. It is lent in chunks, the lowest free ones first: so a
 /// large append gets neighbours, which the disk takes as one piece, and memory that is never needed never becomes
 /// resident. What is written out stays for readers until it is old or appends need its place, the oldest first.
 /// <para>The cache grows only while the heap has room to spare. Otherwise it counts as full.</para>
@@ -15,6 +15,7 @@ public sealed class TailCache(LogDirectoryOptions options)
     public const int ChunkBytes = 16 * 1024;
 
     private const int WordBits = 64;
+    private const int SlabChunksMin = 64;
     private const int SlabChunksMax = 1024;
     private const int KeptTicksMax = 5;
 
@@ -30,6 +31,7 @@ public sealed class TailCache(LogDirectoryOptions options)
     private long _tick;
     private long _growthTick;
     private int _lentCount;
+    private int _openTailsCount;
 
     public LogDirectoryOptions Options => options;
 
@@ -42,6 +44,12 @@ public sealed class TailCache(LogDirectoryOptions options)
             is { } source
         ? new(options.AppendBufferBytes, options.HistoryBytes, source)
         : null;
+
+    /// <summary>
+    /// Whether one more log may begin a tail. Each tail takes a whole chunk, however few its bytes are. So a crowd of
+    /// quiet logs must leave a quarter of the cache to the tails that are growing.
+    /// </summary>
+    public bool HasRoomForTail => Volatile.Read(ref _openTailsCount) < _chunksMax - (_chunksMax / 4);
 
     /// <summary>Bytes that logs have borrowed.</summary>
     public long UsedBytes => ((long)Volatile.Read(ref _lentCount) * ChunkBytes) + (History?.UsedBytes ?? 0);
@@ -90,6 +98,9 @@ public sealed class TailCache(LogDirectoryOptions options)
             return true;
         }
     }
+
+    /// <summary>A tail has begun, with 1, or no longer needs its last chunk, with -1.</summary>
+    public void CountOpenTails(int change) => Interlocked.Add(ref _openTailsCount, change);
 
     public void Return(ReadOnlySpan<Chunk> chunks)
     {
@@ -170,7 +181,9 @@ public sealed class TailCache(LogDirectoryOptions options)
 
     private bool TryAddSlab()
     {
-        var slab = Allocate(Math.Min(_chunksMax - _chunks.Count, SlabChunksMax) * ChunkBytes);
+        // The first slabs are small, because that is all that a quiet broker needs.
+        var wantedCount = Math.Clamp(_chunks.Count, SlabChunksMin, SlabChunksMax);
+        var slab = Allocate(Math.Min(_chunksMax - _chunks.Count, wantedCount) * ChunkBytes);
         if (slab.IsEmpty)
         {
             _growthTick = _tick + GrowthPauseTicks;

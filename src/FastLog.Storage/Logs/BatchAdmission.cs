@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
 using FastLog.Records;
 
 namespace FastLog.Storage;
@@ -12,25 +13,33 @@ public readonly struct BatchAdmission
     private static readonly BatchCheckOptions ClientOptions = BatchCheckOptions.Client with { ToleratesMisnumbered = true };
     private static readonly BatchCheckOptions LargeOptions = ClientOptions with { IsLarge = true };
 
+    private readonly RecordBatchHeader _first;
+    private readonly Refusal? _refusal;
+
+    private BatchAdmission(Refusal? refusal) => (_refusal, IsPutOff) = (refusal, refusal is null);
+
+    private BatchAdmission(in RecordBatchHeader first, TransactionGuard? guard) => (_first, Guard) = (first, guard);
+
     /// <summary>Why the records are refused; None when they are not.</summary>
-    public AppendError Error { get; private init; }
+    public AppendError Error => _refusal?.Error ?? AppendError.None;
 
-    public string? Message { get; private init; }
+    public string? Message => _refusal?.Message;
 
-    public IReadOnlyList<AppendRecordError>? RecordErrors { get; private init; }
+    public IReadOnlyList<AppendRecordError>? RecordErrors => _refusal?.RecordErrors;
 
     /// <summary>How the batch is packed anew before it is written; null when it is written as it came.</summary>
     public BatchReencoding? Reencoding { get; private init; }
 
     /// <summary>Whether the batch is not judged yet, because unpacking or repacking it would keep a thread for long.
     /// <see cref="PartitionLog.Prepare"/> does that.</summary>
-    public bool IsPutOff { get; private init; }
+    public bool IsPutOff { get; }
 
     /// <summary>What lets a transactional batch in; null when nobody asks.</summary>
     public TransactionGuard? Guard { get; init; }
 
     /// <summary>The only or first batch.</summary>
-    public RecordBatchHeader First { get; private init; }
+    [UnscopedRef]
+    public ref readonly RecordBatchHeader First => ref _first;
 
     public int BatchesCount { get; private init; }
 
@@ -46,41 +55,32 @@ public readonly struct BatchAdmission
 
     /// <summary>Judges a producer's records: exactly one sound batch of magic 2 within the topic's rules.</summary>
     public static BatchAdmission OfClient(
-        in ReadOnlySequence<byte> records, LogConfig config, long nowMs, bool wasPutOff = false)
+        in ReadOnlySequence<byte> records,
+        LogConfig config,
+        long nowMs,
+        TransactionGuard? guard = null,
+        bool wasPutOff = false)
     {
-        if (!RecordBatchHeader.TryRead(records, out RecordBatchHeader header))
-            return Refuse(AppendError.CorruptMessage, "The records are shorter than a batch header.");
-        if (header.Magic != RecordBatchHeader.CurrentMagic)
-            return Refuse(AppendError.InvalidRecord, "Only record batches of magic 2 are accepted.");
-        if (header.TotalSizeInBytes > config.MaxMessageBytes)
-            return Refuse(AppendError.MessageTooLarge, "The batch is larger than max.message.bytes.");
-        if (header.TotalSizeInBytes < records.Length && header.TotalSizeInBytes >= RecordBatchHeader.SizeInBytes)
-            return Refuse(AppendError.InvalidRecord, "There must be exactly one batch per partition.");
-        if (RefuseHeader(header) is { } refusal)
-            return refusal;
+        if (FindRefusal(records, config, out RecordBatchHeader header) is { } refusal)
+            return new(refusal);
         BatchError error = RecordBatchValidator.Check(
             records, header, wasPutOff ? LargeOptions : ClientOptions, LimitsOf(config, nowMs), out var summary);
-        if (error == BatchError.DecompressedTooLarge && !wasPutOff)
-            return new BatchAdmission { IsPutOff = true };
-        if (error != BatchError.None)
-            return Refuse(ErrorOf(error), MessageOf(error), RecordRefusals.OfMalformed(summary.BadRecordIndex));
-        if (header.TimestampType == TimestampType.LogAppendTime)
-            return Refuse(AppendError.InvalidTimestamp, RecordRefusals.TimestampsMessage, RecordRefusals.OfAppendTime(header.RecordsCount));
-        if (summary.Faults is { } faults)
-            return RefuseRecords(faults, config, nowMs);
-        BatchReencoding? reencoding = BatchReencoding.Of(header, summary, config.CompressionType);
-        if (reencoding is { IsLarge: true } && !wasPutOff)
-            return new BatchAdmission { IsPutOff = true };
-        if (reencoding?.PlainBytes > Unpacking.BytesMax)
-            return Refuse(AppendError.MessageTooLarge, MessageOf(BatchError.DecompressedTooLarge));
-        if (reencoding is null && header.TotalSizeInBytes > config.SegmentBytes)
-            return TooLargeForSegment;
-        return new BatchAdmission
+        bool isLarge = error == BatchError.DecompressedTooLarge;
+        refusal = FindRefusal(error, header, summary, config, nowMs);
+        BatchReencoding? reencoding =
+            refusal is null ? BatchReencoding.Of(header, summary, config.CompressionType) : null;
+        if ((isLarge || reencoding is { IsLarge: true }) && !wasPutOff)
+            return new(refusal: null) { Guard = guard };
+        refusal ??= reencoding?.PlainBytes > Unpacking.BytesMax ? RefusalOf(BatchError.DecompressedTooLarge)
+            : reencoding is null && header.TotalSizeInBytes > config.SegmentBytes ? TooLargeForSegment
+            : null;
+        if (refusal is not null)
+            return new(refusal);
+        return new(header, guard)
         {
-            First = header,
             BatchesCount = 1,
             LastOffset = header.LastOffset,
-            SizeInBytes = records.Length,
+            SizeInBytes = header.TotalSizeInBytes,
             MaxTimestampMs = summary.MaxTimestamp,
             Reencoding = reencoding,
         };
@@ -90,18 +90,25 @@ public readonly struct BatchAdmission
     public BatchAdmission AfterReencoding(in ReadOnlySequence<byte> reencoded, LogConfig config)
     {
         if (reencoded.Length > config.MaxMessageBytes)
-            return Refuse(
+            return new(new Refusal(
                 AppendError.MessageTooLarge,
-                "The batch is larger than max.message.bytes after recompression with the topic's compression.type.");
+                "The batch is larger than max.message.bytes after recompression with the topic's compression.type."));
         if (reencoded.Length > config.SegmentBytes)
-            return TooLargeForSegment;
+            return new(TooLargeForSegment);
         bool isHeader = RecordBatchHeader.TryRead(reencoded, out RecordBatchHeader header);
         Invariant.Check(isHeader && header.TotalSizeInBytes == reencoded.Length, "a reencoded batch is whole");
-        return this with { First = header, SizeInBytes = reencoded.Length, Reencoding = null };
+        return new(header, Guard)
+        {
+            BatchesCount = 1,
+            LastOffset = LastOffset,
+            SizeInBytes = reencoded.Length,
+            MaxTimestampMs = MaxTimestampMs,
+        };
     }
 
     /// <summary>Judges batches of this process or of a leader: whole, sound, in rising order. A cut last one is left out.</summary>
-    public static BatchAdmission OfTrusted(in ReadOnlySequence<byte> records, bool mayEndWithinBatch)
+    public static BatchAdmission OfTrusted(
+        in ReadOnlySequence<byte> records, bool mayEndWithinBatch, TransactionGuard? guard = null)
     {
         RecordBatchHeader first = default;
         int count = 0;
@@ -115,15 +122,15 @@ public readonly struct BatchAdmission
             if (!isWhole && mayEndWithinBatch)
                 break;
             if (!isWhole || !BatchScanner.IsPlausible(header))
-                return Refuse(AppendError.CorruptMessage, "The records are not complete batches.");
+                return new(new Refusal(AppendError.CorruptMessage, "The records are not complete batches."));
             ReadOnlySequence<byte> batch = rest.Slice(0, header.TotalSizeInBytes);
             BatchError error = RecordBatchValidator.Check(batch, header, BatchCheckOptions.Replicated, out _);
             if (error != BatchError.None && error != BatchError.UnsupportedCompression)
-                return Refuse(ErrorOf(error), MessageOf(error));
+                return new(RefusalOf(error));
             if (count == 0)
                 first = header;
             else if (mayEndWithinBatch && header.BaseOffset <= lastOffset)
-                return Refuse(AppendError.UnexpectedOffset, "The batches' offsets do not increase.");
+                return new(new Refusal(AppendError.UnexpectedOffset, "The batches' offsets do not increase."));
             count++;
             hasAbort |= header.IsControl
                 && EndMarker.Read(header, batch.Slice(RecordBatchHeader.SizeInBytes)) is { IsAbort: true };
@@ -131,9 +138,8 @@ public readonly struct BatchAdmission
             maxTimestampMs = Math.Max(maxTimestampMs, header.MaxTimestamp);
             rest = rest.Slice(header.TotalSizeInBytes);
         }
-        return new BatchAdmission
+        return new(first, guard)
         {
-            First = first,
             BatchesCount = count,
             HasAbort = hasAbort,
             LastOffset = lastOffset,
@@ -142,27 +148,49 @@ public readonly struct BatchAdmission
         };
     }
 
-    public AppendResult ToRefusal() => AppendResult.Failed(Error, Message!, RecordErrors);
-
-    private static BatchAdmission? RefuseHeader(in RecordBatchHeader header)
+    private static Refusal? FindRefusal(
+        in ReadOnlySequence<byte> records, LogConfig config, out RecordBatchHeader header)
     {
+        if (!RecordBatchHeader.TryRead(records, out header))
+            return new(AppendError.CorruptMessage, "The records are shorter than a batch header.");
+        if (header.Magic != RecordBatchHeader.CurrentMagic)
+            return new(AppendError.InvalidRecord, "Only record batches of magic 2 are accepted.");
+        if (header.TotalSizeInBytes > config.MaxMessageBytes)
+            return new(AppendError.MessageTooLarge, "The batch is larger than max.message.bytes.");
+        if (header.TotalSizeInBytes < records.Length && header.TotalSizeInBytes >= RecordBatchHeader.SizeInBytes)
+            return new(AppendError.InvalidRecord, "There must be exactly one batch per partition.");
         if (header.IsControl)
-            return Refuse(AppendError.InvalidRecord, "Clients are not allowed to write control records.");
+            return new(AppendError.InvalidRecord, "Clients are not allowed to write control records.");
         if (header.BaseOffset != 0)
-            return Refuse(AppendError.InvalidRecord, "The base offset of a producer's batch must be 0.");
+            return new(AppendError.InvalidRecord, "The base offset of a producer's batch must be 0.");
         if (header.HasProducerId && (header.BaseSequence < 0 || header.ProducerEpoch < 0))
-            return Refuse(AppendError.InvalidRecord, "A batch with a producer id needs a producer epoch and a base sequence.");
+            return new(AppendError.InvalidRecord, "A batch with a producer id needs a producer epoch and a base sequence.");
         if (header.IsTransactional && !header.HasProducerId)
-            return Refuse(AppendError.InvalidRecord, "A transactional batch needs a producer id.");
+            return new(AppendError.InvalidRecord, "A transactional batch needs a producer id.");
         if (header.HasDeleteHorizon)
-            return Refuse(
+            return new(
                 AppendError.InvalidRecord,
                 "A producer must not set the delete horizon flag of a batch; only log compaction sets it.");
         return null;
     }
 
-    private static BatchAdmission TooLargeForSegment =>
-        Refuse(AppendError.RecordListTooLarge, "The batch is larger than segment.bytes.");
+    private static Refusal? FindRefusal(
+        BatchError error, in RecordBatchHeader header, in BatchSummary summary, LogConfig config, long nowMs)
+    {
+        if (error != BatchError.None)
+            return new(ErrorOf(error), MessageOf(error), RecordRefusals.OfMalformed(summary.BadRecordIndex));
+        if (header.TimestampType == TimestampType.LogAppendTime)
+            return new(
+                AppendError.InvalidTimestamp,
+                RecordRefusals.TimestampsMessage,
+                RecordRefusals.OfAppendTime(header.RecordsCount));
+        return summary.Faults is { } faults ? RefuseRecords(faults, config, nowMs) : null;
+    }
+
+    private static Refusal RefusalOf(BatchError error) => new(ErrorOf(error), MessageOf(error));
+
+    private static Refusal TooLargeForSegment =>
+        new(AppendError.RecordListTooLarge, "The batch is larger than segment.bytes.");
 
     // Where the log stamps, a producer's timestamps do not matter. The sums saturate: the limits may be long.MaxValue.
     private static RecordLimits LimitsOf(LogConfig config, long nowMs)
@@ -177,10 +205,10 @@ public readonly struct BatchAdmission
             };
     }
 
-    private static BatchAdmission RefuseRecords(IReadOnlyList<RecordFault> faults, LogConfig config, long nowMs)
+    private static Refusal RefuseRecords(IReadOnlyList<RecordFault> faults, LogConfig config, long nowMs)
     {
         bool isTimestamp = faults.Any(fault => fault.Kind == RecordFaultKind.TimestampOutOfRange);
-        return Refuse(
+        return new(
             isTimestamp ? AppendError.InvalidTimestamp : AppendError.InvalidRecord,
             isTimestamp ? RecordRefusals.TimestampsMessage : RecordRefusals.KeysMessage(faults.Count),
             RecordRefusals.Of(faults, LimitsOf(config, nowMs)));
@@ -208,6 +236,7 @@ public readonly struct BatchAdmission
         _ => "A record is malformed.",
     };
 
-    private static BatchAdmission Refuse(AppendError error, string message, IReadOnlyList<AppendRecordError>? recordErrors = null) =>
-        new() { Error = error, Message = message, RecordErrors = recordErrors };
+    // An object, so that the many ways to refuse cost a sound batch no large temporary values.
+    private sealed record Refusal(
+        AppendError Error, string Message, IReadOnlyList<AppendRecordError>? RecordErrors = null);
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using FastLog.Platform;
 using FastLog.Records;
+using FastLog.Storage.Logs;
 
 namespace FastLog.Storage;
 
@@ -14,11 +15,8 @@ public sealed partial class PartitionLog
     private long _appendedRecords;
     private long _appendedBatches;
 
-    // The count of elections when the running append was judged.
-    private int _judgedElectionsCount;
-
     /// <summary>Lets the logs of a directory take turns with their large batches.</summary>
-    public SemaphoreSlim LargeBatches => Set.Store.Resources.LargeBatches;
+    public SemaphoreSlim LargeBatches => Set.Resources.LargeBatches;
 
     /// <summary>What was appended since the log was opened; bytes as they lie in the log.</summary>
     public (long Bytes, long Records, long Batches) Totals =>
@@ -55,10 +53,11 @@ public sealed partial class PartitionLog
         out BatchAdmission admission,
         out AppendResult result)
     {
-        admission = Admit(records, origin, guard);
-        var appended = TryAppend(records, admission, origin, leaderEpoch, Reach.Memory);
-        result = appended.GetValueOrDefault();
-        return appended is not null;
+        var attempt = new Attempt(origin, leaderEpoch, Config, Set.NowMs);
+        admission = Admit(records, attempt, guard);
+        var isDecided = TryAppend(records, admission, ref attempt, Reach.Memory);
+        result = attempt.Result;
+        return isDecided;
     }
 
     /// <summary>Appends batches that were checked already. It may wait for the disk.</summary>
@@ -67,8 +66,12 @@ public sealed partial class PartitionLog
         in BatchAdmission admission,
         AppendOrigin origin,
         int leaderEpoch,
-        bool mayUseReserve = false) =>
-        TryAppend(records, admission, origin, leaderEpoch, mayUseReserve ? Reach.Reserve : Reach.Disk)!.Value;
+        bool mayUseReserve = false)
+    {
+        var attempt = new Attempt(origin, leaderEpoch, Config, Set.NowMs);
+        TryAppend(records, admission, ref attempt, mayUseReserve ? Reach.Reserve : Reach.Disk);
+        return attempt.Result;
+    }
 
     /// <summary>Copies a hole of the leader's log, so that this one can take the records behind it.</summary>
     /// <param name="placeholder">What <see cref="PartitionRepair.PlaceholderAt"/> gave there. It is ignored unless it
@@ -83,8 +86,12 @@ public sealed partial class PartitionLog
                 && header.BaseOffset == LogEndOffset)
             {
                 var batch = new ReadOnlySequence<byte>(placeholder, 0, RecordBatchHeader.SizeInBytes);
-                _judgedElectionsCount = _electionsCount;
-                if (TryWrite(default, batch, header, header.LastOffset, header.MaxTimestamp, hasAbort: false) is null)
+                var attempt = new Attempt(AppendOrigin.Replication, -1, Config, Set.NowMs)
+                {
+                    ElectionsCount = _electionsCount,
+                };
+                var batches = new Batches(header.LastOffset, header.MaxTimestamp, HasAbort: false);
+                if (!TryWrite(default, batch, header, batches, ref attempt))
                     return;
                 Damage.UnreplayedOffset ??= header.BaseOffset;
                 Damage.ReportBatch(Set.Segments[^1], Set.Segments[^1].SizeInBytes - (int)batch.Length, header.BaseOffset);
@@ -103,14 +110,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>Checks batches as far as that needs no state of the log. It takes no lock.</summary>
-    public BatchAdmission Admit(in ReadOnlySequence<byte> records, AppendOrigin origin, TransactionGuard? guard)
-    {
-        BatchAdmission admission = origin == AppendOrigin.Client
-            ? BatchAdmission.OfClient(records, Config, Set.NowMs)
-            : BatchAdmission.OfTrusted(
-                records, mayEndWithinBatch: origin is AppendOrigin.Replication or AppendOrigin.Mirror);
-        return guard is null ? admission : admission with { Guard = guard };
-    }
+    public BatchAdmission Admit(in ReadOnlySequence<byte> records, AppendOrigin origin, TransactionGuard? guard) =>
+        Admit(records, new Attempt(origin, -1, Config, Set.NowMs), guard);
 
     /// <summary>Does the costly part of admitting a producer's batch: it judges one that was put off, and packs it anew
     /// where the topic has another compression.type. It may wait for other threads that do the same.</summary>
@@ -126,7 +127,7 @@ public sealed partial class PartitionLog
     {
         LogConfig config = Config;
         BatchAdmission judged = admission.IsPutOff
-            ? BatchAdmission.OfClient(records, config, Set.NowMs, wasPutOff: true) with { Guard = admission.Guard }
+            ? BatchAdmission.OfClient(records, config, Set.NowMs, admission.Guard, wasPutOff: true)
             : admission;
         repacked = judged.Reencoding is { } how
             ? reencoder.Reencode(records, judged.First, how, config.CompressionLevelOf(how.Target))
@@ -134,43 +135,50 @@ public sealed partial class PartitionLog
         return repacked is { } batch ? judged.AfterReencoding(batch, config) : judged;
     }
 
-    /// <returns>Null when the batches need the disk and may use only memory.</returns>
-    private AppendResult? TryAppend(
-        in ReadOnlySequence<byte> records,
-        in BatchAdmission admission,
-        AppendOrigin origin,
-        int leaderEpoch,
-        Reach reach)
+    private static BatchAdmission Admit(
+        in ReadOnlySequence<byte> records, in Attempt attempt, TransactionGuard? guard) =>
+        attempt.Origin == AppendOrigin.Client
+            ? BatchAdmission.OfClient(records, attempt.Config, attempt.NowMs, guard)
+            : BatchAdmission.OfTrusted(records, mayEndWithinBatch: attempt.KeepsOffsets, guard);
+
+    /// <returns>False when the batches need the disk and may use only memory.</returns>
+    private bool TryAppend(
+        in ReadOnlySequence<byte> records, in BatchAdmission admission, ref Attempt attempt, Reach reach)
     {
         if (admission.Error != AppendError.None)
-            return admission.ToRefusal();
-        bool mayGather = Gathering.IsGathering && !admission.HasAbort;
-        if (reach == Reach.Memory && !mayGather && Set.IsUsable)
-            return null;
+            return attempt.Refuse(admission.Error, admission.Message!, admission.RecordErrors);
+        if (!Set.IsUsable)
+            return attempt.RefuseAsUnusable();
+        bool mayGather = Gathering.MayGather(attempt.Config) && !admission.HasAbort;
+        if (reach == Reach.Memory && !mayGather)
+            return false;
         if (admission.IsPutOff || admission.Reencoding is not null)
-            return PrepareAndAppend(records, admission, leaderEpoch, reach);
+            return TryPrepareAndAppend(records, admission, ref attempt, reach);
+
         // A thread of the disk tries memory first too. Its pause would send the next append to the disk, and so on.
-        Outcome? outcome = !Set.IsUsable ? Unusable
-            : mayGather ? AppendInMemory(records, admission, origin, leaderEpoch)
-            : null;
-        if (outcome is null && reach != Reach.Memory)
-            outcome = AppendAtDisk(records, admission, origin, leaderEpoch, reach == Reach.Reserve);
-        if (outcome is { IsWritten: true } written)
-            AnnounceAppend(written.Listener, written.Result.LastOffset + 1, written.IsDurable);
-        return outcome?.Result;
+        if (!(mayGather && TryAppendInMemory(records, admission, ref attempt)))
+        {
+            if (reach == Reach.Memory)
+                return false;
+            AppendAtDisk(records, admission, ref attempt, mayUseReserve: reach == Reach.Reserve);
+        }
+
+        if (attempt.IsWritten)
+            AnnounceAppend(attempt.Listener, attempt.Result.LastOffset + 1, !attempt.Config.SyncsBeforeAck);
+        return true;
     }
 
     // Packed before the log's lock is taken: several producers of one partition pack side by side.
-    private AppendResult? PrepareAndAppend(
-        in ReadOnlySequence<byte> records, in BatchAdmission admission, int leaderEpoch, Reach reach)
+    private bool TryPrepareAndAppend(
+        in ReadOnlySequence<byte> records, in BatchAdmission admission, ref Attempt attempt, Reach reach)
     {
         if (reach == Reach.Memory && (admission.IsPutOff || BatchReencoder.IsBusy))
-            return null;
+            return false;
         BatchReencoder reencoder = _reencoder ??= new BatchReencoder();
         try
         {
             BatchAdmission final = Prepare(records, admission, reencoder, out var repacked);
-            return TryAppend(repacked ?? records, final, AppendOrigin.Client, leaderEpoch, reach);
+            return TryAppend(repacked ?? records, final, ref attempt, reach);
         }
         finally
         {
@@ -178,28 +186,25 @@ public sealed partial class PartitionLog
         }
     }
 
-    private Outcome? AppendInMemory(
-        in ReadOnlySequence<byte> records, in BatchAdmission admission, AppendOrigin origin, int leaderEpoch)
+    private bool TryAppendInMemory(in ReadOnlySequence<byte> records, in BatchAdmission admission, ref Attempt attempt)
     {
         using var memory = Set.InMemory();
+        attempt.HoldsMemory = true;
         try
         {
-            return Set.AreAppendsPaused ? null : JudgeAndWrite(records, admission, origin, leaderEpoch);
+            return !Set.AreAppendsPaused && TryJudgeAndWrite(records, admission, ref attempt);
         }
         catch (Exception failure) when (failure is NeedsDiskException or DiskException)
         {
             // All that can need a file comes before the first change.
-            return null;
+            return false;
         }
     }
 
-    private Outcome AppendAtDisk(
-        in ReadOnlySequence<byte> records,
-        in BatchAdmission admission,
-        AppendOrigin origin,
-        int leaderEpoch,
-        bool mayUseReserve)
+    private void AppendAtDisk(
+        in ReadOnlySequence<byte> records, in BatchAdmission admission, ref Attempt attempt, bool mayUseReserve)
     {
+        attempt.HoldsMemory = false;
         try
         {
             if (!mayUseReserve)
@@ -208,159 +213,106 @@ public sealed partial class PartitionLog
             }
 
             using var paused = Set.PauseAppends();
-            while (true)
+            attempt.NowMs = Set.NowMs;
+            while (!TryJudgeAndWrite(records, admission, ref attempt))
             {
-                if (JudgeAndWrite(records, admission, origin, leaderEpoch) is { } outcome)
-                    return outcome;
                 // An election came during the write. A leader's batch is judged again, in the new epoch.
-                if (origin == AppendOrigin.Replication)
-                    return Refused(AppendError.NotLeader, "The leader epoch has changed.");
+                if (attempt.Origin == AppendOrigin.Replication)
+                {
+                    attempt.Refuse(AppendError.NotLeader, "The leader epoch has changed.");
+                    return;
+                }
             }
         }
         catch (DiskException failure) when (failure.IsOutOfSpace)
         {
             if (mayUseReserve && Set.Store.Space.TryMakeRoom())
-                return AppendAtDisk(records, admission, origin, leaderEpoch, mayUseReserve);
+            {
+                AppendAtDisk(records, admission, ref attempt, mayUseReserve);
+                return;
+            }
+
             Set.Store.Space.ReportRefusal(failure);
-            return Refused(AppendError.NoSpace, "No space left on the log directory's device.");
+            attempt.Refuse(AppendError.NoSpace, "No space left on the log directory's device.");
         }
         catch (DiskException failure)
         {
             Set.Home.Fail(failure);
-            return Refused(AppendError.StorageError, "The log directory failed.");
+            attempt.Refuse(AppendError.StorageError, "The log directory failed.");
         }
     }
 
     /// <inheritdoc cref="TryWrite" path="/returns"/>
-    private Outcome? JudgeAndWrite(
-        in ReadOnlySequence<byte> records, in BatchAdmission admission, AppendOrigin origin, int leaderEpoch)
+    private bool TryJudgeAndWrite(in ReadOnlySequence<byte> records, in BatchAdmission admission, ref Attempt attempt)
     {
         if (!Set.IsUsable)
-            return Unusable;
+            return attempt.RefuseAsUnusable();
         if (admission.BatchesCount == 0)
-            return new Outcome(Appended(LogEndOffset, LogEndOffset - 1, -1));
-        using (Set.InMemory())
+            return attempt.Accept(LogEndOffset, LogEndOffset - 1, LogStartOffset);
+
+        // The config may have changed while the append waited for its lock.
+        attempt.Config = Config;
+        int leaderEpoch;
+        using (InMemoryUnlessHeld(attempt))
         {
-            _judgedElectionsCount = _electionsCount;
+            attempt.ElectionsCount = _electionsCount;
+
             // An epoch in which this broker led and wrote nothing must not claim a gap that compaction
             // left at the leader.
-            if (origin == AppendOrigin.Replication && admission.First.BaseOffset > LogEndOffset)
+            if (attempt.Origin == AppendOrigin.Replication && admission.First.BaseOffset > LogEndOffset)
                 Set.Epochs.TruncateFromEnd(LogEndOffset);
-            if (origin != AppendOrigin.Replication && leaderEpoch < _fencedBelowEpoch)
-                return Refused(AppendError.NotLeader, "Another broker leads the partition.");
-            leaderEpoch = Math.Max(leaderEpoch, _begunEpoch);
+            if (attempt.Origin != AppendOrigin.Replication && attempt.LeaderEpoch < _fencedBelowEpoch)
+                return attempt.Refuse(AppendError.NotLeader, "Another broker leads the partition.");
+            leaderEpoch = Math.Max(attempt.LeaderEpoch, _begunEpoch);
         }
 
-        if (origin == AppendOrigin.Mirror && admission.First.PartitionLeaderEpoch != leaderEpoch)
-            return Refused(AppendError.NotLeader, "The leader epoch has changed.");
-        if (origin is AppendOrigin.Replication or AppendOrigin.Mirror)
-            return AppendAsGiven(records.Slice(0, admission.SizeInBytes), admission, origin);
-        if (admission.First.HasProducerId && Judge(records, admission, origin) is { } verdict)
-            return new Outcome(verdict);
+        if (attempt.Origin == AppendOrigin.Mirror && admission.First.PartitionLeaderEpoch != leaderEpoch)
+            return attempt.Refuse(AppendError.NotLeader, "The leader epoch has changed.");
+        if (attempt.KeepsOffsets)
+            return TryAppendAsGiven(records, admission, ref attempt);
+        if (admission.First.HasProducerId && IsDecidedByProducer(records, admission, ref attempt))
+            return true;
         return admission.BatchesCount == 1
-            ? AppendOne(records, admission, origin, leaderEpoch)
-            : AppendRenumbered(records, admission, leaderEpoch);
-    }
-
-    private AppendResult? Judge(in ReadOnlySequence<byte> records, in BatchAdmission admission, AppendOrigin origin)
-    {
-        RecordBatchHeader header = admission.First;
-        if (origin == AppendOrigin.Client && Damage.HoldsProducersBack)
-        {
-            return AppendResult.Failed(AppendError.StorageError, "The log is being repaired.");
-        }
-
-        var stored = new RetryLookup(Set);
-        if (origin == AppendOrigin.Client && Producers.FindForgetful(header) is { } producer)
-            stored.RecallEarlierBatches(producer);
-        ProducerBatch duplicate = default;
-        SequenceCheck check;
-        bool isNewest;
-        using (Set.InMemory())
-        {
-            check = origin == AppendOrigin.Client
-                ? Producers.Table.Check(header, out duplicate, RestoredEndOffset)
-                : Producers.Table.CheckCoordinator(
-                    header,
-                    header.IsControl ? EndMarker.Read(header, records.Slice(RecordBatchHeader.SizeInBytes)) : null,
-                    admission.Guard);
-            bool mayOpen = check == SequenceCheck.Accepted && header.IsTransactional && !header.IsControl;
-            if (mayOpen && admission.Guard is { } guard)
-                check = Producers.Table.CheckTransaction(header, guard);
-            isNewest = check == SequenceCheck.Duplicate
-                && duplicate == Producers.Table.Find(header.ProducerId)!.Batches.Newest;
-        }
-
-        switch (check)
-        {
-            case SequenceCheck.Accepted:
-                return null;
-            case SequenceCheck.Duplicate when !stored.HasBatchAt(duplicate.FirstOffset, out var isSkipped):
-                // Only a producer's last batch can be appended again without breaking its order.
-                return isSkipped && isNewest
-                    ? null
-                    : AppendResult.Failed(AppendError.StorageError, "The stored copy of the batch is damaged.");
-            case SequenceCheck.Duplicate:
-                // With log append time the first append stamped the batch, and the duplicate gets the same answer.
-                long appendTimeMs = Config.MessageTimestampType == TimestampType.LogAppendTime ? duplicate.TimestampMs : -1;
-                return Appended(duplicate.FirstOffset, duplicate.LastOffset, appendTimeMs, isDuplicate: true);
-            case SequenceCheck.InvalidEpoch:
-                return AppendResult.Failed(AppendError.InvalidProducerEpoch, "A newer instance of the producer has written to the partition.");
-            case SequenceCheck.OutOfOrder:
-                return AppendResult.Failed(AppendError.OutOfOrderSequenceNumber, "The batch's sequence does not follow the producer's last one.");
-            case SequenceCheck.FencedCoordinator:
-                return AppendResult.Failed(
-                    AppendError.CoordinatorFenced, "A newer transaction coordinator has written to the partition.");
-            case SequenceCheck.EndedTransaction:
-                return AppendResult.Failed(
-                    AppendError.InvalidTransactionState,
-                    "The transaction has ended, or the partition is not part of it.");
-            default:
-                return AppendResult.Failed(
-                    AppendError.InvalidTransactionState,
-                    "The producer has an open transaction in this partition, and must commit or abort it first.");
-        }
+            ? TryAppendOne(records, admission, leaderEpoch, ref attempt)
+            : TryAppendRenumbered(records, admission, leaderEpoch, ref attempt);
     }
 
     /// <summary>The timestamp to write over the header's with its type; null to leave both.</summary>
-    private long? StampOf(AppendOrigin origin, in BatchAdmission admission, LogConfig config)
+    private static long? StampOf(in BatchAdmission admission, in Attempt attempt)
     {
-        if (origin != AppendOrigin.Client)
+        if (attempt.Origin != AppendOrigin.Client)
             return null;
-        if (config.MessageTimestampType == TimestampType.LogAppendTime)
-            return Set.NowMs;
+        if (attempt.Config.MessageTimestampType == TimestampType.LogAppendTime)
+            return attempt.NowMs;
         return admission.First.MaxTimestamp == admission.MaxTimestampMs ? null : admission.MaxTimestampMs;
     }
 
-    /// <summary>The way of a produce request: a patched copy of the header and the payload where it lies, in one write.</summary>
-    private Outcome? AppendOne(
-        in ReadOnlySequence<byte> batch, in BatchAdmission admission, AppendOrigin origin, int leaderEpoch)
+    /// <summary>The way of a produce: a patched copy of the header and the payload where it lies, in one write.
+    /// </summary>
+    private bool TryAppendOne(
+        in ReadOnlySequence<byte> batch, in BatchAdmission admission, int leaderEpoch, ref Attempt attempt)
     {
-        LogConfig config = Config;
-        long? stampMs = StampOf(origin, admission, config);
         Span<byte> patched = stackalloc byte[RecordBatchHeader.SizeInBytes];
         batch.Slice(0, RecordBatchHeader.SizeInBytes).CopyTo(patched);
         ReadOnlySequence<byte> payload = batch.Slice(RecordBatchHeader.SizeInBytes);
-        long baseOffset = LogEndOffset;
-        RecordBatchHeader.WriteBaseOffset(patched, baseOffset);
+        RecordBatchHeader.WriteBaseOffset(patched, LogEndOffset);
         RecordBatchHeader.WritePartitionLeaderEpoch(patched, leaderEpoch);
-        if (stampMs is { } stamp)
+        if (StampOf(admission, attempt) is { } stampMs)
         {
-            RecordBatchHeader.WriteMaxTimestampAndType(patched, stamp, config.MessageTimestampType);
+            TimestampType type = attempt.Config.MessageTimestampType;
+            RecordBatchHeader.WriteMaxTimestampAndType(patched, stampMs, type);
             RecordBatchHeader.RecomputeCrc(patched, payload);
+            attempt.AppendTimeMs = type == TimestampType.LogAppendTime ? stampMs : -1;
         }
-        bool isHeader = RecordBatchHeader.TryRead(patched, out RecordBatchHeader header);
-        Invariant.Check(isHeader && header.BaseOffset == baseOffset, "a patched header reads as it was written");
 
-        Outcome? outcome = TryWrite(
-            patched, payload, header, header.LastOffset, header.MaxTimestamp, admission.HasAbort);
-        return config.MessageTimestampType == TimestampType.LogAppendTime && outcome is { } written
-            ? written with { Result = written.Result with { LogAppendTimeMs = stampMs ?? -1 } }
-            : outcome;
+        RecordBatchHeader.TryRead(patched, out RecordBatchHeader header);
+        var batches = new Batches(header.LastOffset, header.MaxTimestamp, admission.HasAbort);
+        return TryWrite(patched, payload, header, batches, ref attempt);
     }
 
     /// <summary>Several batches of this process: numbered in a copy, so that they are written all or none.</summary>
-    private Outcome? AppendRenumbered(in ReadOnlySequence<byte> records, in BatchAdmission admission, int leaderEpoch)
+    private bool TryAppendRenumbered(
+        in ReadOnlySequence<byte> records, in BatchAdmission admission, int leaderEpoch, ref Attempt attempt)
     {
         byte[] copy = ArrayPool<byte>.Shared.Rent(checked((int)admission.SizeInBytes));
         try
@@ -376,9 +328,10 @@ public sealed partial class PartitionLog
                 next += header.LastOffsetDelta + 1L;
                 rest = rest[(int)header.TotalSizeInBytes..];
             }
+
             RecordBatchHeader.TryRead(bytes, out RecordBatchHeader first);
-            return TryWrite(
-                default, new(copy, 0, bytes.Length), first, next - 1, admission.MaxTimestampMs, admission.HasAbort);
+            var batches = new Batches(next - 1, admission.MaxTimestampMs, admission.HasAbort);
+            return TryWrite(default, new(copy, 0, bytes.Length), first, batches, ref attempt);
         }
         finally
         {
@@ -386,22 +339,26 @@ public sealed partial class PartitionLog
         }
     }
 
-    private Outcome? AppendAsGiven(in ReadOnlySequence<byte> records, in BatchAdmission admission, AppendOrigin origin)
+    private bool TryAppendAsGiven(in ReadOnlySequence<byte> records, in BatchAdmission admission, ref Attempt attempt)
     {
         _hasCopied = true;
         if (admission.First.BaseOffset < LogEndOffset)
-            return Refused(
+            return attempt.Refuse(
                 AppendError.UnexpectedOffset, "Replicated batches must start at or beyond the log end offset.");
-        var outcome = TryWrite(
-            default, records, admission.First, admission.LastOffset, admission.MaxTimestampMs, admission.HasAbort);
-        if (origin == AppendOrigin.Mirror && outcome is not null)
+        var batches = new Batches(admission.LastOffset, admission.MaxTimestampMs, admission.HasAbort);
+        if (!TryWrite(default, records.Slice(0, admission.SizeInBytes), admission.First, batches, ref attempt))
+            return false;
+        if (attempt.Origin == AppendOrigin.Mirror)
         {
             // No producer can send such a batch again here, so its timestamp will do for its age.
             Producers.AgeCopies(told: [], LogEndOffset);
         }
 
-        return outcome;
+        return true;
     }
+
+    private LogLocks.MemoryScope InMemoryUnlessHeld(in Attempt attempt) =>
+        attempt.HoldsMemory ? default : Set.InMemory();
 
     private void AnnounceAppend(ILogEvents? listener, long logEndOffset, bool becameDurable)
     {
@@ -420,21 +377,6 @@ public sealed partial class PartitionLog
         }
     }
 
-    private static Outcome Unusable =>
-        Refused(AppendError.StorageError, "The log is closed or its directory is offline.");
-
-    private static Outcome Refused(AppendError error, string message) => new(AppendResult.Failed(error, message));
-
-    private AppendResult Appended(long baseOffset, long lastOffset, long appendTimeMs, bool isDuplicate = false) => new()
-    {
-        Error = AppendError.None,
-        BaseOffset = baseOffset,
-        LastOffset = lastOffset,
-        LogAppendTimeMs = appendTimeMs,
-        LogStartOffset = LogStartOffset,
-        IsDuplicate = isDuplicate,
-    };
-
     /// <summary>What an append may use; each includes the one before.</summary>
     private enum Reach
     {
@@ -442,8 +384,4 @@ public sealed partial class PartitionLog
         Disk,
         Reserve,
     }
-
-    /// <summary>The result of an append, and who is told of it once the locks are free.</summary>
-    private readonly record struct Outcome(
-        AppendResult Result, bool IsWritten = false, bool IsDurable = false, ILogEvents? Listener = null);
 }

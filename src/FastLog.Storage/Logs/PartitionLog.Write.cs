@@ -1,6 +1,7 @@
 using System.Buffers;
 using FastLog.Platform;
 using FastLog.Records;
+using FastLog.Storage.Logs;
 
 namespace FastLog.Storage;
 
@@ -10,30 +11,76 @@ public sealed partial class PartitionLog
     /// <param name="head">The header of the only batch, if it was patched; else empty.</param>
     /// <param name="rest">All that follows the head.</param>
     /// <param name="first">The header of the first batch.</param>
-    /// <param name="lastOffset">The offset of the last record.</param>
-    /// <param name="maxTimestampMs">The largest timestamp.</param>
-    /// <param name="hasAbort">Whether a batch aborts a transaction.</param>
-    /// <returns>Null when nothing was appended: memory did not suffice, or an election came during the write.</returns>
-    private Outcome? TryWrite(
-        ReadOnlySpan<byte> head,
+    /// <param name="batches">What holds of them all.</param>
+    /// <param name="attempt">Gets the result.</param>
+    /// <returns>False when nothing was decided: memory did not suffice, or an election came during the write.</returns>
+    private bool TryWrite(
+        scoped ReadOnlySpan<byte> head,
         in ReadOnlySequence<byte> rest,
         in RecordBatchHeader first,
-        long lastOffset,
-        long maxTimestampMs,
-        bool hasAbort)
+        in Batches batches,
+        ref Attempt attempt)
     {
-        var config = Config;
-        var rule = new RollRule(head.Length + rest.Length, lastOffset, maxTimestampMs, Set.NowMs);
-        if (Rolls.SegmentFor(first.BaseOffset, rule, config) is not { } active)
+        var rule = new RollRule(head.Length + rest.Length, batches.LastOffset, batches.MaxTimestampMs, attempt.NowMs);
+        var active = Set.Segments[^1];
+        using (active.Log.Acquire())
         {
-            return null;
+            if (Rolls.Takes(active, rule, attempt.Config))
+            {
+                return TryWrite(active, head, rest, first, batches, ref attempt);
+            }
         }
 
-        using var held = active.Log.Acquire();
+        if (DiskAccess.IsMemoryOnly)
+        {
+            return false;
+        }
+
+        Rolls.RollFor(first.BaseOffset, rule, attempt.Config);
+        using var held = Set.Segments[^1].Log.Acquire();
+        return TryWrite(Set.Segments[^1], head, rest, first, batches, ref attempt);
+    }
+
+    private bool TryWrite(
+        LogSegment active,
+        scoped ReadOnlySpan<byte> head,
+        in ReadOnlySequence<byte> rest,
+        in RecordBatchHeader first,
+        in Batches batches,
+        ref Attempt attempt)
+    {
+        Invariant.Check(first.BaseOffset >= active.BaseOffset, "a batch does not lie before its segment");
+        if (active.SizeInBytes == 0)
+        {
+            active.FirstAppendMs = attempt.NowMs;
+        }
+
         var isIndexed = active.Appender.TryPrepareIndexes();
         try
         {
-            return WriteAndPublish(active, head, rest, first, rule, config, isIndexed, hasAbort);
+            if (!Gathering.TryWrite(active, head, rest, attempt.Config, attempt.NowMs))
+            {
+                return false;
+            }
+
+            using (batches.HasAbort ? active.Transactions.Hold() : default)
+            using (InMemoryUnlessHeld(attempt))
+            {
+                if (_electionsCount == attempt.ElectionsCount)
+                {
+                    var payload = head.IsEmpty ? rest.Slice(RecordBatchHeader.SizeInBytes) : rest;
+                    Publish(active, first, payload, isIndexed, attempt);
+                    (attempt.IsWritten, attempt.Listener) = (true, Commits.Listener);
+                    attempt.Accept(first.BaseOffset, batches.LastOffset, LogStartOffset);
+                }
+            }
+
+            if (!attempt.HoldsMemory)
+            {
+                EndAtDisk(active, attempt.IsWritten, batches.HasAbort);
+            }
+
+            return attempt.IsWritten;
         }
         catch (Exception failure) when (failure is not (DiskException or NeedsDiskException))
         {
@@ -43,88 +90,55 @@ public sealed partial class PartitionLog
         }
     }
 
-    private Outcome? WriteAndPublish(
-        LogSegment active,
-        ReadOnlySpan<byte> head,
-        in ReadOnlySequence<byte> rest,
-        in RecordBatchHeader first,
-        in RollRule rule,
-        LogConfig config,
-        bool isIndexed,
-        bool hasAbort)
+    private void EndAtDisk(LogSegment active, bool isPublished, bool hasAbort)
     {
-        if (Gathering.Write(active, head, rest, config, rule.NowMs) is null)
-        {
-            return null;
-        }
-
-        Outcome? outcome = null;
-        using (hasAbort ? active.Transactions.Hold() : default)
-        using (Set.InMemory())
-        {
-            if (_electionsCount == _judgedElectionsCount)
-            {
-                var payload = head.IsEmpty ? rest.Slice(RecordBatchHeader.SizeInBytes) : rest;
-                Publish(active, first, payload, config, isIndexed, rule.NowMs);
-                var result = Appended(first.BaseOffset, rule.LastOffset, -1);
-                outcome = new Outcome(result, IsWritten: true, IsDurable: !config.SyncsBeforeAck, Commits.Listener);
-            }
-        }
-
-        if (outcome is null)
+        if (!isPublished)
         {
             Unwrite(active);
-        }
-        else if (!DiskAccess.IsMemoryOnly)
-        {
-            active.Appender.StoreManyEntries();
-            if (hasAbort)
-            {
-                active.Transactions.TryStore();
-            }
+            return;
         }
 
-        return outcome;
+        active.Appender.StoreManyEntries();
+        if (hasAbort)
+        {
+            active.Transactions.TryStore();
+        }
     }
 
-    // The bytes begin behind the first header, and hold whole batches from there on.
+    // The payload begins behind the first header, and holds whole batches from there on.
     private void Publish(
-        LogSegment active,
-        RecordBatchHeader header,
-        ReadOnlySequence<byte> bytes,
-        LogConfig config,
-        bool isIndexed,
-        long nowMs)
+        LogSegment active, RecordBatchHeader header, ReadOnlySequence<byte> payload, bool isIndexed, in Attempt attempt)
     {
         var (position, recordsCount) = (active.SizeInBytes, 0L);
         while (true)
         {
             active.Hints.Remember(active.Relative(header.BaseOffset), position);
-            active.Appender.AccountInMemory(header, position, config.IndexIntervalBytes, isIndexed);
+            active.Appender.AccountInMemory(header, position, attempt.Config.IndexIntervalBytes, isIndexed);
             Set.Epochs.Assign(header.PartitionLeaderEpoch, header.BaseOffset);
             if (header.HasProducerId)
             {
-                Producers.AccountProducer(active, header, bytes, nowMs);
+                Producers.AccountProducer(active, header, payload, attempt.NowMs);
             }
 
             _appendedBatches++;
             recordsCount += header.RecordsCount;
             position = checked(position + (int)header.TotalSizeInBytes);
             var payloadBytes = header.TotalSizeInBytes - RecordBatchHeader.SizeInBytes;
-            if (bytes.Length == payloadBytes)
+            if (payload.Length == payloadBytes)
             {
                 break;
             }
 
-            bytes = bytes.Slice(payloadBytes);
-            Invariant.Check(RecordBatchHeader.TryRead(bytes, out header), "all batches written are accounted for");
-            bytes = bytes.Slice(RecordBatchHeader.SizeInBytes);
+            payload = payload.Slice(payloadBytes);
+            Invariant.Check(RecordBatchHeader.TryRead(payload, out header), "all batches written are accounted for");
+            payload = payload.Slice(RecordBatchHeader.SizeInBytes);
         }
 
         _appendedBytes += position - active.SizeInBytes;
         _appendedRecords += recordsCount;
         active.Appender.Publish(header.NextOffset, position);
-        Set.Offsets.Append(header.NextOffset, isDurable: !config.SyncsBeforeAck);
+        Set.Offsets.Append(header.NextOffset, isDurable: !attempt.Config.SyncsBeforeAck);
+
         // A replicated batch may hold no records any more, and has to be synced all the same.
         Commits.CountUnflushed(Math.Max(recordsCount, 1));
     }
@@ -153,4 +167,10 @@ public sealed partial class PartitionLog
             Commits.MarkDirty();
         }
     }
+
+    /// <summary>What holds of the batches of one append.</summary>
+    /// <param name="LastOffset">The offset of their last record.</param>
+    /// <param name="MaxTimestampMs">Their largest timestamp.</param>
+    /// <param name="HasAbort">Whether one of them aborts a transaction.</param>
+    private readonly record struct Batches(long LastOffset, long MaxTimestampMs, bool HasAbort);
 }

@@ -24,7 +24,7 @@ public sealed partial class PartitionLog
         Reader = new LogReader(Set, Gathering);
         Producers = new LogProducers(Set, loaded.Producers, loaded.AppendTimes);
         Producers.LoadAborts();
-        Rolls = new LogRolls(Set, Commits, Producers, Gathering);
+        Rolls = new LogRolls(Set, Commits, Producers);
         Scrub = new LogScrub(Set, Reader);
         Repair = new PartitionRepair(Set, Producers, Rolls);
         Ranges = new SegmentRanges(Set);
@@ -129,7 +129,7 @@ public sealed partial class PartitionLog
     public bool IsUsable => Set.IsUsable;
 
     /// <summary>The threads that may wait for the log's disk.</summary>
-    public DiskExecutor Disk => Set.Store.Resources.Disk;
+    public DiskExecutor Disk => Set.Resources.Disk;
 
     /// <summary>Takes the appends and cuts that need the disk, in their order.</summary>
     public DiskLine Writes => field ?? Interlocked.CompareExchange(ref field, new(() => Disk), null) ?? field;

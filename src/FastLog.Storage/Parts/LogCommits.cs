@@ -192,7 +192,8 @@ public sealed class LogCommits(SegmentSet set) : IScheduledLog
                     set.Offsets.AdvanceRecoveryPoint(flush.TargetOffset);
             }
         }
-        Volatile.Write(ref _lastFlushMs, set.NowMs);
+        if (set.Config.FlushMs < long.MaxValue)
+            Volatile.Write(ref _lastFlushMs, set.NowMs);
         listener?.OnDurableEndAdvanced(flush.TargetOffset);
         if (isInFile)
             Uncache(flush);
@@ -269,7 +270,7 @@ public sealed class LogCommits(SegmentSet set) : IScheduledLog
     {
         var keptBytes = set.Config.IsCompacted ? int.MaxValue : CachedTailBytes;
         synced.Segments[^1].Appender.Uncache(
-            synced.ToPosition - Math.Min(keptBytes, set.Store.Resources.Options.CachedTailBytes));
+            synced.ToPosition - Math.Min(keptBytes, set.Resources.Options.CachedTailBytes));
     }
 
     private int TakenBytesOf(LogSegment segment) => Math.Max(

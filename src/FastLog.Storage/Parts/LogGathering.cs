@@ -6,25 +6,35 @@ using FastLog.Storage.Parts;
 
 namespace FastLog.Storage;
 
-/// <summary>A busy log gathers its appends in memory; one that falls idle leaves its file as Kafka would.</summary>
+/// <summary>
+/// A log that syncs gathers its appends in memory. One that falls idle leaves its file as Kafka would.
+/// </summary>
 public sealed class LogGathering(SegmentSet set, LogCommits commits)
 {
-    private GatherRule _gatherRule = new();
+    private LogActivity _activity = new();
     private volatile bool _isGathering;
     private (long BaseOffset, int SegmentBytes) _fullBytesKey;
     private long _fullBytes;
 
+    /// <summary>Whether the log may hold memory or reserved space, so that it needs <see cref="WriteBehind"/>.
+    /// </summary>
     public bool IsGathering => _isGathering;
 
     public LateReaders Late { get; } = new(set);
 
-    public void NoteRead() => _gatherRule.NoteRead();
+    public void NoteRead() => _activity.NoteRead();
 
-    public void NoteUploads() => _gatherRule.NoteUploads();
+    public void NoteUploads() => _activity.NoteUploads();
 
-    public void NoteMiss() => _gatherRule.NoteMiss();
+    public void NoteMiss() => _activity.NoteMiss();
 
-    /// <summary>Writes out what has waited too long, and ends the gathering of an idle log.</summary>
+    /// <summary>What is acknowledged without a sync must survive the death of the process, so the kernel gets it at
+    /// once.</summary>
+    public bool MayGather(LogConfig config) =>
+        config.SyncsBeforeAck && config.MayGather && set.Resources.TailCache is not null;
+
+    /// <summary>Writes out what has waited too long, and gives back the memory and space that are not needed.
+    /// </summary>
     /// <inheritdoc cref="GatheringFile.WriteBehind" path="/returns"/>
     /// <exception cref="DiskException">A write failed; the directory must go offline.</exception>
     public bool WriteBehind()
@@ -41,8 +51,14 @@ public sealed class LogGathering(SegmentSet set, LogCommits commits)
             wasDirect = active.Appender.WriteBehind();
         }
 
+        // A direct write repeats the last block from memory, so such a log keeps its last chunk between its appends.
+        if (!active.Appender.IsDirect || _activity.HasPaused(set.NowMs))
+        {
+            CloseTail(active);
+        }
+
         // An append that meets the pause has to change threads, so there is no pause without need.
-        if (active.Index.HasManyBuffered || active.TimeIndex.HasManyBuffered || _gatherRule.IsIdle(set.NowMs))
+        if (active.Index.HasManyBuffered || active.TimeIndex.HasManyBuffered || _activity.IsIdle(set.NowMs))
         {
             StoreEntriesOrRest();
         }
@@ -50,45 +66,56 @@ public sealed class LogGathering(SegmentSet set, LogCommits commits)
         return wasDirect;
     }
 
-    /// <returns>Where the bytes start in the segment; null when they need the disk and may use only memory.</returns>
-    public int? Write(
+    /// <summary>Puts bytes behind the segment's end: into memory if it can, and otherwise into the file.</summary>
+    /// <returns>False when the bytes need the disk and may use only memory.</returns>
+    public bool TryWrite(
         LogSegment active, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload, LogConfig config, long nowMs)
     {
-        // What is acknowledged without a sync must survive the death of the process, so the kernel gets it at once.
-        if (config.SyncsBeforeAck
-            && config.MayGather
-            // Gathering reserves space ahead, which must not be what the directory gave up for a full disk.
-            && set.Store.Space.Reserve.IsWhole
-            && set.Store.Resources.TailCache is { } cache
-            && IsBusy(head.Length + payload.Length, payload.Length, cache, nowMs) is var isBusy
-            // A write to the file would end the history, which a consumer that has paused may still need.
-            && (isBusy || active.Appender.HasHistory))
+        var sizeInBytes = head.Length + payload.Length;
+        if (!TryGather(active, head, payload, config, nowMs))
         {
-            (_isGathering, _gatherRule.IsQuiet) = (true, !isBusy);
-            var (readers, isRead) = _gatherRule.ReadersAt(nowMs, cache.Options.UnreadMsMin);
-            readers = !isBusy ? Readers.Nobody
-                : config.IsCompacted ? Readers.BackgroundTask
-                : readers == Readers.AtTail && !isRead && commits.IsReadElsewhere ? Readers.Elsewhere
-                : readers;
-            var fullBytes = FullBytes(active, config.SegmentBytes);
-            if (active.Appender.TryGather(head, payload, cache, readers, isRead, fullBytes))
+            if (DiskAccess.IsMemoryOnly)
             {
-                return active.SizeInBytes;
+                return false;
+            }
+
+            var position = active.Appender.Write(head, payload);
+            if (!config.SyncsBeforeAck)
+            {
+                set.Resources.Writeback.NoteWritten(active.Appender, position, sizeInBytes);
             }
         }
 
-        if (DiskAccess.IsMemoryOnly)
+        _activity.NoteAppend(nowMs, sizeInBytes);
+        return true;
+    }
+
+    private bool TryGather(
+        LogSegment active, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload, LogConfig config, long nowMs)
+    {
+        // Gathering reserves space ahead, which must not be what the directory gave up for a full disk.
+        if (!MayGather(config) || !set.Resources.Space.Reserve.IsWhole)
         {
-            return null;
+            return false;
         }
 
-        var position = active.Appender.Write(head, payload);
-        if (!config.SyncsBeforeAck)
-        {
-            set.Store.Resources.Writeback.NoteWritten(active.Appender, position, head.Length + payload.Length);
-        }
+        _isGathering = true;
+        var (readers, isRead) = _activity.ReadersAt(nowMs, set.Resources.Options.UnreadMsMin);
+        readers = config.IsCompacted ? Readers.BackgroundTask
+            : readers == Readers.AtTail && !isRead && commits.IsReadElsewhere ? Readers.Elsewhere
+            : readers;
+        var needs = new TailNeeds(
+            readers, isRead, FullBytes(active, config.SegmentBytes), _activity.AheadBytesMax(nowMs));
+        return active.Appender.TryGather(head, payload, set.Resources.TailCache!, needs);
+    }
 
-        return position;
+    private void CloseTail(LogSegment active)
+    {
+        using var memory = set.InMemory();
+        if (!set.AreAppendsPaused)
+        {
+            active.Appender.CloseTail();
+        }
     }
 
     private void StoreEntriesOrRest()
@@ -101,17 +128,12 @@ public sealed class LogGathering(SegmentSet set, LogCommits commits)
 
         using var held = set.Segments[^1].Log.Acquire();
         set.Segments[^1].Appender.StoreManyEntries();
-        if (_gatherRule.TryRest(set.NowMs))
+        if (_activity.IsIdle(set.NowMs))
         {
             _isGathering = false;
             set.Segments[^1].Appender.Settle();
         }
     }
-
-    // Only what is gathered can be written directly, which a device at its limit cannot wait for.
-    private bool IsBusy(long sizeInBytes, long payloadBytes, TailCache cache, long nowMs) =>
-        _gatherRule.Gathers(nowMs, sizeInBytes, cache.Options)
-        || (set.Store.Resources.Disk.Device.AreRequestsScarce && payloadBytes >= 2 * IFile.BlockBytes);
 
     // Every append needs this size, and finding it takes a hash of the topic's name.
     private long FullBytes(LogSegment active, int segmentBytes)

@@ -10,9 +10,9 @@ namespace FastLog.Storage;
 /// </summary>
 public sealed class LogLocks
 {
+    private readonly Lock _memory = new();
     private readonly Lock _shape = new();
     private readonly Lock _appends = new();
-    private readonly Lock _memory = new();
     private volatile int _pausesCount;
 
     /// <summary>Whether some thread has the append lock. Under the memory lock, a no stays true.</summary>
@@ -53,7 +53,7 @@ public sealed class LogLocks
 
     public ref struct MemoryScope(Lock memory)
     {
-        private readonly DiskAccess _access = DiskAccess.MemoryOnly();
+        private readonly DiskAccess.MemoryOnlyScope _access = DiskAccess.MemoryOnly();
         private Lock.Scope _held = memory.EnterScope();
 
         public void Dispose()

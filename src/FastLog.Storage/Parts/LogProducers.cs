@@ -37,7 +37,7 @@ public sealed class LogProducers(SegmentSet set, ProducerStateTable loaded, Appe
         }
     }
 
-    private long ExpirationMs => set.Store.Resources.ProducerIdExpirationMs;
+    private long ExpirationMs => set.Resources.ProducerIdExpirationMs;
 
     /// <summary>
     /// The offset below which every transaction is decided: the high watermark, or the first offset of the earliest
@@ -75,13 +75,6 @@ public sealed class LogProducers(SegmentSet set, ProducerStateTable loaded, Appe
         {
             return _producers.Guard(producerId, producerEpoch, baseSequence, movesEpoch, set.NowMs);
         }
-    }
-
-    /// <inheritdoc cref="ProducerStateTable.FindForgetful"/>
-    public ProducerState? FindForgetful(in RecordBatchHeader header)
-    {
-        using var memory = set.InMemory();
-        return _producers.FindForgetful(header);
     }
 
     public void AccountProducer(

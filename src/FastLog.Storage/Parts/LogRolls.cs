@@ -5,7 +5,7 @@ using FastLog.Records;
 namespace FastLog.Storage;
 
 /// <summary>Starts a log's new segments.</summary>
-public sealed class LogRolls(SegmentSet set, LogCommits commits, LogProducers producers, LogGathering gathering)
+public sealed class LogRolls(SegmentSet set, LogCommits commits, LogProducers producers)
 {
     private const long NoOffset = -1;
 
@@ -13,12 +13,12 @@ public sealed class LogRolls(SegmentSet set, LogCommits commits, LogProducers pr
     private long _plannedOffset = NoOffset;
 
     /// <summary>
-    /// Whether a busy log would make the append of batches wait for a roll, which syncs. It only tells which thread
+    /// Whether a log that syncs would make the append of batches wait for a roll, which syncs. It only tells which thread
     /// should append, so it may be wrong. It takes no lock.
     /// </summary>
     public bool MayRollFor(in ReadOnlySequence<byte> records) =>
         set.AreAppendsPaused
-        || (gathering.IsGathering
+        || (set.Config.SyncsBeforeAck
             && RecordBatchHeader.TryRead(records, out var first)
             && new RollRule(records.Length, set.LogEndOffset, first.MaxTimestamp, set.NowMs)
                 .IsFullOrOld(set.Segments[^1], set.Partition, set.Config));
@@ -69,31 +69,30 @@ public sealed class LogRolls(SegmentSet set, LogCommits commits, LogProducers pr
         }
     }
 
-    /// <summary>The active segment, ready to be written; a new one if the rule asks for that.</summary>
-    /// <returns>Null when that needs the disk and the append may use only memory.</returns>
-    public LogSegment? SegmentFor(long firstOffset, in RollRule rule, LogConfig config)
+    /// <summary>Whether batches may go into the active segment, which the caller holds. Otherwise it is to roll.
+    /// </summary>
+    public bool Takes(LogSegment active, in RollRule rule, LogConfig config)
     {
-        LogSegment active = set.Segments[^1];
-        using SegmentFile held = active.Log.Acquire();
         set.MakeReady(active);
         if (rule.IsDue(active, set.Partition, config))
         {
-            if (DiskAccess.IsMemoryOnly)
-                return null;
-            // A follower's batches may begin after a gap. If their write fails, the next ones may begin within it.
-            RollAt(rule.FitsAfter(set.LogEndOffset) ? set.LogEndOffset : firstOffset, config);
+            return false;
         }
-        else if (active.BaseOffset != Volatile.Read(ref _plannedOffset)
+
+        if (active.BaseOffset != Volatile.Read(ref _plannedOffset)
             && rule.PlannedRollMs(active, set.Partition, config) is { } atMs)
         {
             Volatile.Write(ref _plannedOffset, active.BaseOffset);
             set.Home.RollLater(this, atMs);
         }
-        Invariant.Check(firstOffset >= set.Segments[^1].BaseOffset, "a batch does not lie before its segment");
-        if (set.Segments[^1].SizeInBytes == 0)
-            set.Segments[^1].FirstAppendMs = rule.NowMs;
-        return set.Segments[^1];
+
+        return true;
     }
+
+    /// <summary>Starts the segment for batches that the active one does not take.</summary>
+    public void RollFor(long firstOffset, in RollRule rule, LogConfig config) =>
+        // A follower's batches may begin after a gap. If their write fails, the next ones may begin within it.
+        RollAt(rule.FitsAfter(set.LogEndOffset) ? set.LogEndOffset : firstOffset, config);
 
     // All that can fail for lack of space comes before anything is changed: a full disk leaves the log as it was.
     public void RollAt(long baseOffset, LogConfig config)

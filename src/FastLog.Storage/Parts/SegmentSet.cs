@@ -25,7 +25,7 @@ public sealed class SegmentSet : ISegmentsOwner
         ILogHome home, TopicPartition partition, Guid topicId, SegmentStore store, LogConfig config, LoadedLog loaded)
     {
         (_home, _store, _config, Partition, TopicId) = (home, store, config, partition, topicId);
-        (_array, Epochs) = ([.. loaded.Segments], loaded.Epochs);
+        (_array, Epochs, Resources) = ([.. loaded.Segments], loaded.Epochs, store.Resources);
         Offsets = new LogOffsets(loaded.LogStartOffset, loaded.LogEndOffset);
         Compaction = new CompactionState(
             Offsets, NotedCleanedOffset, home.Checkpoints?.TombstoneOffsets[partition] ?? 0);
@@ -41,6 +41,13 @@ public sealed class SegmentSet : ISegmentsOwner
     public ILogHome Home => _home;
 
     public SegmentStore Store => _store;
+
+    /// <summary>Those of its directory.</summary>
+    public DirectoryResources Resources
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
 
     public LogOffsets Offsets { get; }
 
@@ -66,7 +73,7 @@ public sealed class SegmentSet : ISegmentsOwner
 
     public long RecoveryPoint => Offsets.RecoveryPoint;
 
-    public long NowMs => _store.Resources.NowMs;
+    public long NowMs => Resources.NowMs;
 
     public bool MayHaveGaps => Config.IsCompacted || Compaction.HasRun;
 
@@ -149,7 +156,7 @@ public sealed class SegmentSet : ISegmentsOwner
     public void MoveTo(ILogHome home, SegmentStore store, ImmutableArray<LogSegment> segments)
     {
         using var memory = InMemory();
-        (_home, _store) = (home, store);
+        (_home, _store, Resources) = (home, store, store.Resources);
         Replace(.., segments.AsSpan());
         store.OnTruncated = ReportTruncated;
         HasUnsyncedNames = false;

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 
 namespace FastLog.Storage;
 
@@ -7,6 +8,7 @@ namespace FastLog.Storage;
 /// <param name="LastOffset">Offset of its last record.</param>
 /// <param name="OffsetDelta">Number of its records less one.</param>
 /// <param name="TimestampMs">Its largest timestamp.</param>
+[StructLayout(LayoutKind.Auto)]
 public readonly record struct ProducerBatch(int LastSequence, long LastOffset, int OffsetDelta, long TimestampMs)
 {
     public int FirstSequence => Records.RecordBatchHeader.DecrementSequence(LastSequence, OffsetDelta);
@@ -19,10 +21,12 @@ public struct ProducerBatches
 {
     public const int Capacity = 5;
 
-    private Slots _slots;
+    // Before the slots, so that they share a cache line with the rest of their producer.
     private int _newest;
+    private int _count;
+    private Slots _slots;
 
-    public int Count { get; private set; }
+    public int Count { readonly get => _count; private set => _count = value; }
 
     public readonly ProducerBatch Newest => _slots[_newest];
 

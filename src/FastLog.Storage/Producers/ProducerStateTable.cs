@@ -56,7 +56,11 @@ public sealed partial class ProducerStateTable
             return SequenceCheck.Accepted;
         ref ProducerBatches batches = ref producer.Batches;
         bool sameEpoch = producer.Epoch == header.ProducerEpoch;
-        if (sameEpoch && batches.TryFind(header.BaseSequence, header.LastSequence, out duplicate)
+        bool isNext = sameEpoch && batches.Count > 0 && header.BaseSequence == Following(batches.Newest.LastSequence);
+
+        // Only in a restored topic can a producer have used the next sequence before.
+        if (sameEpoch && (!isNext || restoredEndOffset > 0)
+            && batches.TryFind(header.BaseSequence, header.LastSequence, out duplicate)
             && (duplicate.LastOffset >= restoredEndOffset || duplicate.TimestampMs == header.MaxTimestamp))
         {
             // A producer that uses a sequence again after an abort would take the aborted batch for its new one.
@@ -72,8 +76,7 @@ public sealed partial class ProducerStateTable
             || (batches.Count == 0 && producer.TransactionFirstOffset == ProducerState.NoTransaction);
         if (isFirst && header.BaseSequence != 0)
             return SequenceCheck.OutOfOrder;
-        if (sameEpoch && batches.Count > 0 && header.BaseSequence != Following(batches.Newest.LastSequence)
-            && batches.Newest.LastOffset >= restoredEndOffset)
+        if (sameEpoch && batches.Count > 0 && !isNext && batches.Newest.LastOffset >= restoredEndOffset)
             return SequenceCheck.OutOfOrder;
         if (!header.IsTransactional && producer.TransactionFirstOffset != ProducerState.NoTransaction)
             return SequenceCheck.InvalidTransactionState;

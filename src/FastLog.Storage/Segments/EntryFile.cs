@@ -68,7 +68,9 @@ public abstract class EntryFile
     /// <summary>The file was just made, so nobody need open it to count its entries.</summary>
     public void NoteEmpty() => _stored = 0;
 
-    public bool IsFull(int sizeBytesMax) => (Count + 1L) * _entrySize > sizeBytesMax;
+    /// <summary>For the writer, who asks with each append. It takes no lock once the entries are counted.</summary>
+    public bool IsFull(int sizeBytesMax) =>
+        ((_stored < 0 ? Count : _stored + _buffered) + 1L) * _entrySize > sizeBytesMax;
 
     protected void Append(ReadOnlySpan<byte> entry)
     {

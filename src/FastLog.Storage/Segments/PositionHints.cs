@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace FastLog.Storage;
 
 /// <summary>
@@ -9,7 +11,7 @@ public sealed class PositionHints
 {
     private const int SlotBits = 6;
 
-    private readonly long[] _slots = new long[1 << SlotBits];
+    private Slots _slots;
 
     public void Remember(uint relativeOffset, int position) =>
         Volatile.Write(ref _slots[SlotOf(relativeOffset)], (long)relativeOffset << 32 | (uint)position);
@@ -23,4 +25,10 @@ public sealed class PositionHints
     }
 
     private static int SlotOf(uint relativeOffset) => (int)(relativeOffset * 2654435769u >>> (32 - SlotBits));
+
+    [InlineArray(1 << SlotBits)]
+    private struct Slots
+    {
+        private long _first;
+    }
 }

@@ -1,5 +1,4 @@
 using System.Buffers;
-using FastLog.Platform.Sharing;
 using FastLog.Records;
 using FastLog.Storage.Gathering;
 
@@ -37,9 +36,6 @@ public sealed class SegmentAppender(LogSegment segment, GatheringFile file)
 
     /// <inheritdoc cref="GatheringFile.IsDirect"/>
     public bool IsDirect => file.IsDirect;
-
-    /// <inheritdoc cref="GatheringFile.HasHistory"/>
-    public bool HasHistory => file.HasHistory;
 
     /// <summary>Bytes appended since the last index entry.</summary>
     public int BytesSinceIndexEntry { get; set; }
@@ -81,13 +77,11 @@ public sealed class SegmentAppender(LogSegment segment, GatheringFile file)
 
     /// <summary>Like <see cref="Write"/>, but to memory; false when there is no room for that.</summary>
     public bool TryGather(
-        ReadOnlySpan<byte> head,
-        in ReadOnlySequence<byte> payload,
-        TailCache cache,
-        Readers readers,
-        bool isRead,
-        long fullBytes) =>
-        file.TryGather(Tail.SizeInBytes, head, payload, cache, readers, isRead, fullBytes);
+        ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload, TailCache cache, in TailNeeds needs) =>
+        file.TryGather(Tail.SizeInBytes, head, payload, cache, needs);
+
+    /// <inheritdoc cref="GatheringFile.CloseTail"/>
+    public void CloseTail() => file.CloseTail();
 
     /// <summary>Writes the index entries that appends have left in memory, if they are many.</summary>
     public void StoreManyEntries()
@@ -109,7 +103,7 @@ public sealed class SegmentAppender(LogSegment segment, GatheringFile file)
     /// <summary>Ends gathering: the file ends with its last batch, also after a crash.</summary>
     public void Settle()
     {
-        if (file.HasSlack)
+        if (!file.TryRest(Tail.SizeInBytes))
         {
             Trim();
             SyncRecords();

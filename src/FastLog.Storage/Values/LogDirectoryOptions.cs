@@ -63,9 +63,6 @@ public sealed record LogDirectoryOptions
     /// <summary>What the device is taken to do at first. A node tells its settings later, as they can change.</summary>
     internal DiskLimit DiskLimit { get; init; }
 
-    /// <summary>After so many appends in quick succession a log is busy.</summary>
-    internal int BusyAppendsMin { get; init; } = 16;
-
     /// <summary>So long after its last read a log counts as having no readers.</summary>
     internal int UnreadMsMin { get; init; } = 60_000;
 

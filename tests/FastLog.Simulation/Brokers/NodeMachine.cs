@@ -233,7 +233,6 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
         {
             NewDirectoryId = cluster.Mistake.DirectoryIdOfEmptied(_directoryId) ?? options.NewDirectoryId,
             SpaceReserveBytes = 64 * 1024,
-            BusyAppendsMin = 3,
             UnreadMsMin = 200,
         });
         if (cluster.Plan.Tiering is { } tiering)

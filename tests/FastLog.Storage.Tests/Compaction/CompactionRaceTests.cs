@@ -32,6 +32,7 @@ public sealed class CompactionRaceTests
         for (int i = 0; i < 3; i++)
             stand.MustAppend(CompactionRecords.Batch("a", $"{i}"));
         Seal(stand);
+        stand.Log.Set.Segments[0].Log.Evict();
         string path = stand.LogPath(0, SegmentNames.Log);
         RecordBatchHeader.TryRead(stand.Simulation!.ReadAll(path), out RecordBatchHeader header);
         stand.Simulation.FlipBit(path, batch * (int)header.TotalSizeInBytes + 7, bit);
@@ -116,6 +117,7 @@ public sealed class CompactionRaceTests
         for (int i = 0; i < 20; i++)
             stand.MustAppend(CompactionRecords.Batch($"k{i}", "1"));
         Seal(stand);
+        stand.Log.Set.Segments[0].Log.Evict();
         Func<bool> isDone = stand.OnFirst("pread", "0.log", () => stand.Log.TruncateTo(10));
         CleanerRun run = Clean(stand);
         Assert.Equal((CleanerOutcome.LogChanged, true, null), (run.Outcome, isDone(), stand.Log.Damage.Offset));

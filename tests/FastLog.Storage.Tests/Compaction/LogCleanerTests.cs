@@ -94,6 +94,7 @@ public sealed class LogCleanerTests
     {
         Fill(_stand.Log, 3);
         PartitionLog sound = Fill(Open("sound", _stand.Config), 3);
+        _stand.Log.Set.Segments[0].Log.Evict();
         _stand.Simulation!.FlipBit(_stand.LogPath(0, SegmentNames.Log), 90, 2);
         using LogCleaner cleaner = Cleaner();
         while (CleanNext(cleaner))

@@ -65,7 +65,7 @@ public sealed class ConcurrentSyncTests
     [InlineData(DiskException.OutOfSpace)]
     public void Writes_that_could_not_be_started_are_not_acknowledged_by_the_sync_after_them(int error)
     {
-        var stand = new LogStand(logs: 2, options: LogStand.OptionsOf(hasJournal: false));
+        var stand = new LogStand(logs: 2, options: LogStand.WritingThrough with { CommitJournalBytes = 0 });
         stand.Simulation!.StartFault = path => path == stand.LogPath(0, SegmentNames.Log) ? error : 0;
         Array.ForEach(stand.Logs, log => Append(log, Small));
 

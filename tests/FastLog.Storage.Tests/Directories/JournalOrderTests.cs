@@ -136,7 +136,7 @@ public sealed class JournalOrderTests
     [Fact]
     public void Bytes_written_while_a_sync_runs_are_not_taken_for_synced()
     {
-        LogStand stand = new();
+        LogStand stand = new(options: LogStand.WritingThrough);
         stand.MustAppend(TestBatches.Make(1));
         bool isFirst = true;
         stand.Simulation!.Fault = (call, path) =>

@@ -107,7 +107,7 @@ public sealed class LateAppendTests
     /// <summary>Two logs with one durable batch each.</summary>
     private static LogStand Open(bool gathers)
     {
-        var options = gathers ? LogStand.Options with { BusyAppendsMin = 0 } : LogStand.WritingThrough;
+        var options = gathers ? LogStand.Options : LogStand.WritingThrough;
         var stand = new LogStand(logs: 2, options: options);
         AppendToBoth(stand);
         stand.Flush();

@@ -158,6 +158,7 @@ public sealed class RepairTests
     public void A_last_batch_that_a_flip_has_moved_around_a_crash_is_a_short_end(long highWatermark)
     {
         _stand.Directory.CheckpointHighWatermarks([new(LogStand.Partition, highWatermark)]);
+        Assert.Equal(IFile.BlockBytes, Disk.FileLength(Segment(4)));
         Disk.Kill();
         Disk.FlipBit(Segment(4), BatchBytes + 6, 0);
 
@@ -322,6 +323,7 @@ public sealed class RepairTests
         _stand.Config = new LogConfig { IsCompacted = true };
         _stand.MustAppend(TestBatches.Stored(TestBatches.Make(), 100, 2), AppendOrigin.Replication, leaderEpoch: -1);
 
+        _stand.Flush();
         _stand.Kill();
 
         Assert.Equal((101, null), (_stand.Log.LogEndOffset, _stand.Log.Damage.Offset));

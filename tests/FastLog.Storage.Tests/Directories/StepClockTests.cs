@@ -24,14 +24,15 @@ public sealed class StepClockTests
     }
 
     [Theory]
-    [InlineData(50)]
+    [InlineData(5)]
+    [InlineData(100)]
     [InlineData(1000)]
     [InlineData(20_000)]
     public void Few_samples_give_the_cpu_time_of_many_steps(int stepsPerSecond)
     {
         var clock = new StepClock(_time);
         var samplesCount = 0;
-        for (var step = 0; step < 11 * stepsPerSecond; step++)
+        for (var step = 0; step < 101 * stepsPerSecond; step++)
         {
             _time.Ms = 1000L * step / stepsPerSecond;
             var weight = clock.Begin();
@@ -39,8 +40,8 @@ public sealed class StepClockTests
             clock.End(weight * (step % 2 == 0 ? 0.1 : 0.9) / stepsPerSecond);
         }
 
-        Assert.InRange(samplesCount / 10, 50, 100);
-        Assert.InRange(clock.Read().CpuSeconds / 11, 0.48, 0.52);
+        Assert.InRange(samplesCount / 100, 5, 10);
+        Assert.InRange(clock.Read().CpuSeconds / 101, 0.48, 0.52);
     }
 
     private sealed class SetTime : TimeProvider

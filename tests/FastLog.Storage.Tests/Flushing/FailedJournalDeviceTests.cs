@@ -8,7 +8,7 @@ public sealed class FailedJournalDeviceTests
     private const string Fast = "/fast";
 
     private static readonly LogDirectoryOptions Options =
-        LogStand.Options with { JournalDirectory = Fast, BusyAppendsMin = 0, SpaceReserveBytes = 16_000 };
+        LogStand.Options with { JournalDirectory = Fast, SpaceReserveBytes = 16_000 };
 
     public static TheoryData<string> Uses => ["commit", "cut", "summary", "stop"];
 

@@ -10,7 +10,7 @@ public sealed class RollCommitTests
     public async Task The_roll_syncs_once_and_all_other_syncs_run_side_by_side()
     {
         var disk = new SimulatedFileSystem(1);
-        var options = LogStand.Options with { BusyAppendsMin = 0 };
+        var options = LogStand.Options;
         await using var directory = LogDirectory.Open("/data", options, disk, new ManualClock(), NullLogger.Instance);
         var config = new LogConfig { SegmentBytes = 1_000, IndexIntervalBytes = 1 };
         var log = directory.CreateOrOpen(LogStand.Partition, LogStand.TopicId, config);

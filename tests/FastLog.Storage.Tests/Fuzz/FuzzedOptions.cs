@@ -15,13 +15,12 @@ internal static class FuzzedOptions
             SpaceReserveBytes = random.Next(2) * 16_000,
             // Sometimes all indexes share one page.
             IndexCacheBytes = seed % 2 * 100_000,
-            // No gathering, too little memory for all logs, or enough; for all appends or those of busy logs; with
-            // readers that are forgotten at the next append, or hardly ever.
+            // No gathering, too little memory for all logs, or enough; with readers that are forgotten at the next
+            // append, or hardly ever.
             AppendBufferBytes = seed / 2 % 4 * 32 * 1024,
             // No history, or a kernel that takes none of it, some, or all that it is offered.
             HistoryBytes = seed % 7 < 2 ? 0 : 128 * 1024,
             HistorySource = new ModelPages(pages => TakeSome(pages, kernel, takenPercent)),
-            BusyAppendsMin = seed / 8 % 2 * 2,
             UnreadMsMin = seed / 16 % 3 * 300,
             // Direct writes at any rate, or only while the planner saves bytes.
             DirectBytesPerSecondMin = seed % 5 < 2 ? int.MaxValue : 0,

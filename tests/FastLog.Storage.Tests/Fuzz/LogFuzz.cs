@@ -346,9 +346,16 @@ internal sealed class LogFuzz
     private void AppendToFullDisk()
     {
         FuzzedLog log = Any;
-        // A log that gathers has space reserved, and would take the append. A quiet one with history rests later.
+        // A log that gathers has space reserved, and would take the append. One that is written seldom rests later.
         do WriteBehind(IdleMs);
         while (log.Log.Gathering.IsGathering);
+
+        // This disk counts bytes and not blocks, so even the rest of the file's last block is space to give back.
+        _stand.Directory.Guarded(() => log.Log.Set.RunLocked(() =>
+        {
+            using var held = log.Log.Set.Segments[^1].Log.Acquire();
+            log.Log.Set.Segments[^1].Appender.Trim();
+        }));
         Disk.CapacityBytes = Disk.UsedBytes() + _random.Next(60);
         log.AppendRefused();
         if (_stand.DirectoryOptions.SpaceReserveBytes > 0)

@@ -30,7 +30,7 @@ public sealed class BatchCursorTests
     [Fact]
     public void Batches_before_damage_are_given_and_the_next_offset_tells_where_it_is()
     {
-        var stand = new LogStand();
+        var stand = new LogStand(options: LogStand.WritingThrough);
         var batch = TestBatches.Make(2);
         for (var i = 0; i < 4; i++)
         {
@@ -50,7 +50,7 @@ public sealed class BatchCursorTests
     [Fact]
     public async Task A_read_that_fails_gives_the_file_back()
     {
-        var stand = new LogStand();
+        var stand = new LogStand(options: LogStand.WritingThrough);
         stand.MustAppend(TestBatches.Make(2));
         stand.Simulation!.Fault = (call, _) => call == "pread" ? DiskException.InputOutputError : 0;
         using (var batches = stand.Log.ReadBatches(0, stand.Log.LogEndOffset))

@@ -92,7 +92,7 @@ public sealed class FailureTests
     public void A_full_disk_is_told_once_a_minute_and_not_once_a_write()
     {
         RecordingLogger lines = new();
-        LogStand stand = new(logger: lines);
+        LogStand stand = new(logger: lines, options: LogStand.WritingThrough);
         stand.MustAppend(TestBatches.Make(1));
         stand.Simulation!.CapacityBytes = stand.Simulation.UsedBytes();
         for (int i = 0; i < 1000; i++)
@@ -139,7 +139,7 @@ public sealed class FailureTests
     [Fact]
     public void A_full_disk_whose_undo_fails_is_a_failed_disk()
     {
-        LogStand stand = new();
+        LogStand stand = new(options: LogStand.WritingThrough);
         stand.MustAppend(TestBatches.Make(1));
         stand.Simulation!.CapacityBytes = stand.Simulation.UsedBytes() + 20;
         stand.Simulation.Fault = (step, _) => step == "ftruncate" ? DiskException.InputOutputError : 0;

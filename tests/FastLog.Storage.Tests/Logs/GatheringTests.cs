@@ -9,40 +9,6 @@ public sealed class GatheringTests(ITestOutputHelper output)
 {
     private const int IdleMs = 5_000;
 
-    private static readonly LogDirectoryOptions AtOnce = LogStand.Options with { BusyAppendsMin = 0 };
-
-    [Fact]
-    public void A_log_gathers_only_once_it_is_busy()
-    {
-        var stand = new LogStand(options: AtOnce with { BusyAppendsMin = 4 });
-        for (var i = 0; i < 10; i++)
-        {
-            stand.Clock.NowMs += 1_000;
-            stand.Append();
-        }
-
-        Assert.Equal(stand.Log.SizeInBytes, FileLength(stand));
-        AppendMany(stand, 10);
-        Assert.InRange(FileLength(stand), 1, stand.Log.SizeInBytes - 1);
-        Assert.Equal(20, stand.ReadAll().Count);
-    }
-
-    [Theory]
-    [InlineData(300, 1, 1)]
-    [InlineData(1_500, 5, 1)]
-    [InlineData(2_000, 1, 20_000)]
-    public void A_few_appends_a_second_or_fewer_large_ones_make_a_log_busy(int gapMs, int burst, int valueBytes)
-    {
-        var stand = new LogStand();
-        for (var i = 0; i < 20; i++)
-        {
-            stand.Clock.NowMs += i % burst == 0 ? gapMs : 0;
-            stand.MustAppend(TestBatches.Make(1, new string('x', valueBytes)));
-        }
-
-        Assert.InRange(FileLength(stand), 1, stand.Log.SizeInBytes - 1);
-    }
-
     [Theory]
     [InlineData(5_000, false)]
     [InlineData(20_000, true)]
@@ -69,7 +35,7 @@ public sealed class GatheringTests(ITestOutputHelper output)
     [Fact]
     public void Records_go_through_the_page_cache_except_while_their_rate_is_high()
     {
-        var stand = new LogStand(options: AtOnce with { DirectBytesPerSecondMin = 1_000_000 });
+        var stand = new LogStand(options: LogStand.Options with { DirectBytesPerSecondMin = 1_000_000 });
 
         // These are 0.8, 2, 0.8 and 0.4 MB/s. The way back lags.
         foreach (var (gapMs, isDirect) in ((int, bool)[])[(25, false), (10, true), (25, true), (50, false)])
@@ -94,7 +60,7 @@ public sealed class GatheringTests(ITestOutputHelper output)
     [Fact]
     public void What_is_acknowledged_without_a_sync_survives_the_process()
     {
-        var stand = new LogStand(config: new LogConfig { FlushMessages = long.MaxValue }, options: AtOnce);
+        var stand = new LogStand(config: new LogConfig { FlushMessages = long.MaxValue }, options: LogStand.Options);
         AppendMany(stand, 50);
 
         stand.Kill();
@@ -117,7 +83,7 @@ public sealed class GatheringTests(ITestOutputHelper output)
     [Fact]
     public void A_replay_finds_entries_that_lie_across_the_windows_it_reads()
     {
-        var stand = new LogStand(options: AtOnce with { CommitJournalBytes = 8 << 20, AppendBufferBytes = 4 << 20 });
+        var stand = new LogStand(options: LogStand.Options with { CommitJournalBytes = 8 << 20, AppendBufferBytes = 4 << 20 });
         for (var i = 0; i < 300; i++)
         {
             stand.MustAppend(TestBatches.Make(1, new string('x', 10_000)));
@@ -181,7 +147,7 @@ public sealed class GatheringTests(ITestOutputHelper output)
     [InlineData(3_000_000)]
     public void A_full_segment_has_no_reserved_blocks_to_give_back(int segmentBytes)
     {
-        var stand = new LogStand(config: new LogConfig { SegmentBytes = segmentBytes }, options: AtOnce);
+        var stand = new LogStand(config: new LogConfig { SegmentBytes = segmentBytes }, options: LogStand.Options);
         var batch = TestBatches.Make(1, new string('v', 16_000));
         var bytesBefore = stand.Simulation!.UsedBytes();
         while (!stand.Log.MayRollFor(new(batch)))
@@ -196,7 +162,7 @@ public sealed class GatheringTests(ITestOutputHelper output)
     [Fact]
     public void A_busy_log_tells_which_append_will_roll()
     {
-        var stand = new LogStand(config: new LogConfig { SegmentBytes = 1_000 }, options: AtOnce);
+        var stand = new LogStand(config: new LogConfig { SegmentBytes = 1_000 }, options: LogStand.Options);
         var batch = TestBatches.Make(1);
         while (stand.Log.SegmentCount < 4)
         {
@@ -253,7 +219,7 @@ public sealed class GatheringTests(ITestOutputHelper output)
     public void The_files_of_a_busy_log_are_found_sound()
     {
         var config = new LogConfig { IndexIntervalBytes = 0 };
-        var stand = new LogStand(config: config, options: AtOnce);
+        var stand = new LogStand(config: config, options: LogStand.Options);
         for (var round = 0; round < 3; round++)
         {
             // More index entries than wait in memory.
@@ -270,7 +236,7 @@ public sealed class GatheringTests(ITestOutputHelper output)
     [Fact]
     public void Closing_files_that_write_directly_keeps_all_records()
     {
-        var options = AtOnce with { AppendBufferBytes = 16 << 20 };
+        var options = LogStand.Options with { AppendBufferBytes = 16 << 20 };
         var stand = new LogStand(logs: 300, options: options) { OpenFilesMax = 10 };
         stand.Kill();
         var depthMax = 0;
@@ -289,7 +255,7 @@ public sealed class GatheringTests(ITestOutputHelper output)
     [Fact]
     public void Beyond_the_buffer_appends_are_written_at_once()
     {
-        var stand = new LogStand(options: AtOnce with { AppendBufferBytes = 32 * 1024 });
+        var stand = new LogStand(options: LogStand.Options with { AppendBufferBytes = 32 * 1024 });
         for (var i = 0; i < 40; i++)
         {
             stand.MustAppend(TestBatches.Make(1, new string('x', 5_000)));
@@ -306,7 +272,7 @@ public sealed class GatheringTests(ITestOutputHelper output)
         var root = Directory.CreateTempSubdirectory("fastlog-gathering-").FullName;
         try
         {
-            var options = AtOnce with { UnreadMsMin = 0, AppendBufferBytes = 512 * 1024 };
+            var options = LogStand.Options with { UnreadMsMin = 0, AppendBufferBytes = 512 * 1024 };
             var config = new LogConfig { SegmentBytes = 4 * 1024 * 1024 };
             var stand = new LogStand(new PosixFileSystem(), config, root, options: options);
             List<byte[]> expected = [];
@@ -365,7 +331,7 @@ public sealed class GatheringTests(ITestOutputHelper output)
     /// <summary>A log whose newest records are durable in the journal and not in their file.</summary>
     private static LogStand Busy()
     {
-        var stand = new LogStand(options: AtOnce);
+        var stand = new LogStand();
         stand.Append();
         stand.Flush();
         AppendMany(stand, 100);

@@ -36,7 +36,7 @@ public sealed class NewEpochTests
     [Fact]
     public void An_epoch_does_not_wait_for_the_batch_that_is_being_written_and_gets_it()
     {
-        var stand = new LogStand();
+        var stand = new LogStand(options: LogStand.WritingThrough);
         stand.MustAppend(TestBatches.Make(10), leaderEpoch: 1);
         var beginning = new Thread(() => stand.Log.BeginEpoch(2));
         stand.Simulation!.Fault = (call, _) =>

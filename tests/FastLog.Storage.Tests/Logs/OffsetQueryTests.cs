@@ -80,6 +80,7 @@ public sealed class OffsetQueryTests
         stand.Flush();
         stand.Directory.CheckpointRecoveryPoints();
         stand.MustAppend(TestBatches.Make(1), leaderEpoch: 9);
+        stand.Flush();
         if (isClean)
             await stand.RestartCleanly();
         else

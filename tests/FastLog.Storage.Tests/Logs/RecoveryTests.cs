@@ -38,7 +38,7 @@ public sealed class RecoveryTests
     [InlineData(false)]
     public void What_a_killed_process_left_counts_as_durable_only_with_the_name_of_its_log(bool hasJournal)
     {
-        LogStand stand = new(options: LogStand.OptionsOf(hasJournal));
+        LogStand stand = new(options: LogStand.OptionsOf(hasJournal) with { AppendBufferBytes = 0 });
         stand.MustAppend(TestBatches.Make(2));
         stand.Kill();
         Assert.Equal(2, stand.Log.DurableEndOffset);
@@ -108,7 +108,7 @@ public sealed class RecoveryTests
 
     private static byte[] WriteThree(out LogStand stand)
     {
-        stand = new LogStand(config: DenseIndex);
+        stand = new LogStand(config: DenseIndex, options: LogStand.WritingThrough);
         stand.Append(1, "first");
         stand.Append(3, "second");
         stand.Append(2, "last");

@@ -66,6 +66,7 @@ public sealed class RollAndCutTests
             LogStand stand = new(new PosixFileSystem(), config, Path.Combine(root, "data"));
             byte[] batch = TestBatches.Make(3);
             stand.MustAppend(batch);
+            stand.Directory.WriteBehind();
             string first = stand.LogPath(0, SegmentNames.Log);
             // Reserved space is no length: a reader of the file, Kafka among them, sees batches and nothing else.
             Assert.Equal(batch.Length, new FileInfo(first).Length);
@@ -104,6 +105,7 @@ public sealed class RollAndCutTests
         RecordingLogger logger = new();
         LogStand stand = new(config: new LogConfig { Preallocate = true }, logger: logger);
         stand.MustAppend(TestBatches.Make(3));
+        stand.Directory.WriteBehind();
         byte[] bytes = stand.Simulation!.ReadAll(stand.LogPath(0, SegmentNames.Log));
         stand.Simulation.Kill();
         stand.Simulation.WriteAll(stand.LogPath(0, SegmentNames.Log), [.. bytes, .. new byte[10_000]]);

@@ -5,7 +5,7 @@ public sealed class TailCacheTests
 {
     private static readonly byte[] Batch = TestBatches.Make(1, new string('v', 150_000));
 
-    private readonly LogStand _stand = new(logs: 2, options: LogStand.Options with { BusyAppendsMin = 0 });
+    private readonly LogStand _stand = new(logs: 2);
 
     public TailCacheTests()
     {
@@ -122,7 +122,7 @@ public sealed class TailCacheTests
     public void At_a_low_rate_only_a_follower_without_readers_bypasses_the_page_cache(
         int cachedTailBytes, bool isRead, bool isDirect)
     {
-        var options = LogStand.Options with { BusyAppendsMin = 0, DirectBytesPerSecondMin = int.MaxValue };
+        var options = LogStand.Options with { DirectBytesPerSecondMin = int.MaxValue };
         var stand = new LogStand(options: options);
         stand.Log.CachedTailBytes = cachedTailBytes;
         if (isRead)
@@ -131,10 +131,11 @@ public sealed class TailCacheTests
         }
 
         stand.MustAppend(Batch);
+        stand.MustAppend(Batch);
         stand.Flush();
 
         Assert.Equal(isDirect, stand.Files.FileLength(stand.LogPath(0, SegmentNames.Log)) % IFile.BlockBytes == 0);
-        Assert.Equal(TestBatches.Stored(Batch, 0, 0), Assert.Single(stand.ReadAll()));
+        Assert.Equal(TestBatches.Stored(Batch, 0, 0), stand.ReadAll()[0]);
     }
 
     [Theory]
@@ -157,7 +158,6 @@ public sealed class TailCacheTests
     {
         var stand = new LogStand(options: LogStand.Options with
         {
-            BusyAppendsMin = 1,
             HistoryBytes = 1 << 20,
             HistorySource = new ModelPages(_ => { }),
         });
@@ -172,11 +172,6 @@ public sealed class TailCacheTests
         Assert.False(stand.Log.Gathering.IsGathering);
         stand.MustAppend(TestBatches.Make());
         stand.Flush();
-
-        // A rest between its rare appends would cost a sync for each.
-        stand.Clock.Advance(10_000);
-        stand.Directory.WriteBehind();
-        Assert.True(stand.Log.Gathering.IsGathering);
 
         stand.Clock.Advance(60_000);
         stand.Directory.WriteBehind();

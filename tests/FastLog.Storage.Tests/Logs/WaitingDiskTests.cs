@@ -6,7 +6,7 @@ namespace FastLog.Storage.Tests;
 public sealed class WaitingDiskTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-    private static readonly LogDirectoryOptions Gathering = LogStand.Options with { BusyAppendsMin = 0 };
+    private static readonly LogDirectoryOptions Gathering = LogStand.Options;
 
     private static readonly Dictionary<string, Action<LogStand>> Operations = new()
     {
@@ -64,7 +64,7 @@ public sealed class WaitingDiskTests
     [InlineData(AppendOrigin.Replication)]
     public void A_write_that_is_fenced_on_its_way_leaves_no_record(AppendOrigin origin)
     {
-        var stand = new LogStand();
+        var stand = new LogStand(options: LogStand.WritingThrough);
         var isFenced = stand.OnFirst("pwrite", SegmentNames.Log, () => stand.Log.Fence(1));
 
         Assert.Equal(AppendError.NotLeader, stand.Append(TestBatches.Make(), origin).Error);

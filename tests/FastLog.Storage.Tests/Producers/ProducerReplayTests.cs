@@ -69,6 +69,7 @@ public sealed class ProducerReplayTests
         for (int sequence = 0; sequence < batches; sequence++)
             stand.MustAppend(Batch(sequence));
 
+        stand.Directory.WriteBehind();
         stand.Kill();
 
         for (int sequence = batches - 5; sequence < batches; sequence++)

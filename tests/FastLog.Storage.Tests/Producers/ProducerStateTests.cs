@@ -77,6 +77,7 @@ public sealed class ProducerStateTests
         LogStand stand = new(config: new LogConfig { SegmentBytes = 400 });
         for (int i = 0; i < 10; i++)
             stand.MustAppend(Batch(i));
+        stand.Flush();
         if (isClean)
             await stand.RestartCleanly();
         else
@@ -115,7 +116,7 @@ public sealed class ProducerStateTests
     [Fact]
     public void A_refused_append_leaves_the_state_alone()
     {
-        LogStand stand = new();
+        LogStand stand = new(options: LogStand.WritingThrough);
         stand.MustAppend(Batch(0));
         stand.Simulation!.CapacityBytes = stand.Simulation.UsedBytes();
         Assert.Equal(AppendError.NoSpace, stand.Append(Batch(1)).Error);
@@ -142,6 +143,7 @@ public sealed class ProducerStateTests
         stand.MustAppend(TestBatches.MakeMarker(5000, 0, committed: false, coordinatorEpoch: 13), AppendOrigin.Coordinator);
         Assert.Equal(-1, stand.Log.Producers.FirstOpenTransactionOffset);
 
+        stand.Directory.WriteBehind();
         stand.Kill();
         Assert.Equal(-1, stand.Log.Producers.FirstOpenTransactionOffset);
         Assert.Equal([12, 13], stand.Log.ActiveProducers().Select(producer => producer.CoordinatorEpoch).Order());

@@ -124,7 +124,7 @@ public sealed class TruncatedSegmentTests
     private void Write(bool gathers)
     {
         _stand = new LogStand(
-            options: gathers ? LogStand.Options with { BusyAppendsMin = 0 } : LogStand.WritingThrough);
+            options: gathers ? LogStand.Options : LogStand.WritingThrough);
         Append(4);
 
         // From the file: a log with readers would not gather large batches.

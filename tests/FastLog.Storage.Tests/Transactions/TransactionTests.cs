@@ -81,6 +81,7 @@ public sealed class TransactionTests
         AppendMarker(stand, First, committed: true);  // 5
         Assert.Equal(0, stand.Log.LastStableOffset(5));
         Assert.Equal(6, stand.Log.LastStableOffset(6));
+        stand.Directory.WriteBehind();
         stand.Kill();
         Assert.Equal(0, stand.Log.LastStableOffset(5));
         Assert.Equal(6, stand.Log.LastStableOffset(6));
