@@ -52,6 +52,20 @@ public sealed class FetchWindowTests
     }
 
     [Fact]
+    public void A_sync_is_told_by_the_fetch_that_would_soon_be_due_and_not_by_a_report_before_it()
+    {
+        FetchAndAnswer(roundTripMs: 32);
+        _window.OnFetch(_now);
+
+        Sync(afterMs: 1);
+        Assert.Equal(_now, NextFetchAt());
+
+        _window.OnFetch(_now);
+        Assert.False(_window.IsReportDue(_now, hasNews: false));
+        Assert.Equal(_now + TimeSpan.FromMilliseconds(2), NextFetchAt());
+    }
+
+    [Fact]
     public void Fetches_to_a_distant_leader_leave_evenly()
     {
         FetchAndAnswer(roundTripMs: 32);

@@ -15,7 +15,8 @@ public sealed class FetcherSignalTests
 
         for (var i = 0; i < 2; i++)
         {
-            var woken = signal.Listen();
+            signal.Listen();
+            var woken = signal.WaitAsync().AsTask();
             using (FollowUp.Offer())
             {
                 signal.OnNews();
@@ -26,5 +27,20 @@ public sealed class FetcherSignalTests
         }
 
         Assert.Equal((true, false), (signal.TakeNews(), signal.TakeNews()));
+    }
+
+    [Fact]
+    public async Task An_answer_that_comes_while_the_loop_looks_at_its_state_ends_the_next_wait()
+    {
+        var context = new ReplicationContext(
+            nodeId: 2, () => 1, () => new ReplicationConfig(), _ => default, isrChanges: null!, new ManualClock());
+        await using var signal = new FetcherSignal(context);
+        signal.Listen();
+
+        signal.OnAnswer();
+
+        var woken = signal.WaitAsync().AsTask();
+        Assert.True(woken.IsCompleted);
+        Assert.True(await woken);
     }
 }

@@ -97,11 +97,11 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
         follower.OnLeaderOffsets(leaderStart: 1_000, leaderEnd: 2_000);
 
         // So the fetcher does after an append that failed.
-        var barrier = new CommitBarrier(BackgroundWork.OnPool);
+        var barrier = new CommitBarrier(onCommitted: () => { });
         barrier.Add(follower, _log.LogEndOffset);
 
         Assert.Equal(1_000, _log.LogEndOffset);
-        Assert.True(barrier.WhenCommitted().IsCompleted);
+        Assert.False(barrier.TryWait(ticket: null));
     }
 
     [Fact]
@@ -271,8 +271,9 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
     {
         var follower = Follow();
         _log.Listener = null;
-        var barrier = new CommitBarrier(BackgroundWork.OnPool);
+        var barrier = new CommitBarrier(onCommitted: () => { });
         barrier.Add(follower, endOffset: 30);
+        Assert.True(barrier.TryWait(ticket: null));
         var sync = barrier.WhenCommitted();
         await HaveThreeBatchesAsync();
         Assert.False(sync.IsCompleted);

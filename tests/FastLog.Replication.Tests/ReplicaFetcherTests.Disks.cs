@@ -30,6 +30,7 @@ public sealed partial class ReplicaFetcherTests
     [Fact]
     public async Task A_follower_stops_while_its_append_hangs_and_the_records_stay_out()
     {
+        _log.Config = Ungathered;
         var follower = await HangInAnswerAsync("pwrite");
 
         _log.Fence(Epoch + 1);
@@ -65,6 +66,7 @@ public sealed partial class ReplicaFetcherTests
     public async Task One_thread_of_the_disk_writes_all_logs_of_an_answer_before_their_commit()
     {
         var logs = Enumerable.Range(1, 20).Select(index => Create(_directory, index)).ToList();
+        logs.ForEach(log => log.Config = Ungathered);
         logs.ForEach(log => _fetchers.Add(leaderId: 1, Follow(log)));
         var fetch = await AnswerAndGoOnAsync(await _leader.NextFetchAsync());
         List<(int ThreadId, bool IsOfDisk, long DurableCount)> writes = [];
@@ -98,6 +100,28 @@ public sealed partial class ReplicaFetcherTests
 
         Assert.Equal([(0, 10), (1, 0)], fetch.Asked);
     }
+
+    [Fact]
+    public async Task A_partition_that_needs_the_disk_sends_no_other_part_of_its_answer_there()
+    {
+        var quiet = Create(_directory, 1);
+        _log.Config = Ungathered;
+        _fetchers.Add(leaderId: 1, Follow(_log));
+        _fetchers.Add(leaderId: 1, Follow(quiet));
+        var fetch = await _leader.NextFetchAsync();
+        while (fetch.Asked.Count(asked => asked.Item2 > 0) < 2)
+        {
+            fetch = await AnswerAndGoOnAsync(FillAll(fetch));
+        }
+
+        var end = quiet.LogEndOffset;
+        await HangAsync("pwrite", FillAll(fetch));
+
+        await Wait.UntilAsync(() => quiet.DurableEndOffset == end + 10);
+        Assert.False(_log.Writes.IsIdle);
+    }
+
+    private static LogConfig Ungathered => new() { MayGather = false };
 
     private PartitionLog Create(LogDirectory directory, int index) =>
         directory.CreateOrOpen(new TopicPartition("t", index), _log.TopicId, new LogConfig());

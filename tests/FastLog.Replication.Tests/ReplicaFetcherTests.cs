@@ -35,7 +35,7 @@ public sealed partial class ReplicaFetcherTests : IAsyncLifetime
     public ReplicaFetcherTests()
     {
         var options = new LogDirectoryOptions { ClusterId = "cluster", NodeId = 2, CommitJournalBytes = 0 };
-        _busy = LogDirectory.Open("/busy", options with { BusyAppendsMin = 0 }, _files, _clock, NullLogger.Instance);
+        _busy = LogDirectory.Open("/busy", options, _files, _clock, NullLogger.Instance);
         _directory = LogDirectory.Open("/data", options, _files, new ManualClock(), NullLogger.Instance);
         _log = _directory.CreateOrOpen(new TopicPartition("t", 0), Guid.NewGuid(), new LogConfig());
         _context = new ReplicationContext(

@@ -115,13 +115,16 @@ public sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCache?
         }
 
         usage.NoteTime();
+        var tally = usage.BeginTally(kind);
         foreach (ref readonly var read in reads.All)
         {
             if (read.Records.SizeInBytes is > 0 and var bytes)
             {
-                usage.CountRecords(kind, read.Partition!, bytes, read.NextOffset - read.Target.FetchOffset);
+                tally.Add(read.Partition!, bytes, read.NextOffset - read.Target.FetchOffset);
             }
         }
+
+        tally.End();
     }
 
     /// <summary>Lets go of the segments that a response holds which will never be written.</summary>

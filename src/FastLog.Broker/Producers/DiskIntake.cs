@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using FastLog.Broker.Delayed;
 using FastLog.Platform;
 
@@ -17,7 +18,8 @@ public sealed class DiskIntake(DiskExecutor disk, TimerWheel wheel, IntakeWindow
 
     private readonly Lock _lock = new();
     private readonly FairShares _shares = new();
-    private readonly LinkedList<DiskLoan> _loans = [];
+    // The oldest comes first.
+    private readonly List<DiskLoan> _loans = [];
     private bool _isScheduled;
     private long _committedAtMs;
     private int _writtenOffCount;
@@ -28,52 +30,48 @@ public sealed class DiskIntake(DiskExecutor disk, TimerWheel wheel, IntakeWindow
 
     public DiskExecutor Disk => disk;
 
-    /// <summary>Counts a request's bytes, and may hold its connection.</summary>
+    /// <summary>Counts a request's bytes, and may hold its connection. Unless the loan is decided already,
+    /// <see cref="NoteDecided"/> must follow.</summary>
     public void Open(DiskLoan loan)
     {
         var nowMs = loan.OpenedAtMs = wheel.ElapsedMs();
         lock (_lock)
         {
             loan.IsCounted = !_isBypassed;
-            if (_isBypassed)
+            if (loan.IsCounted)
             {
-                return;
+                if (window.IsDue(nowMs))
+                {
+                    window.Update(nowMs, disk.Device.Limit.Bytes, disk.Device.Plan.RoundSeconds);
+                    Resize();
+                }
+
+                _loans.Add(loan);
+                loan.Writer.LoansCount++;
+                _shares.Borrow(loan.Writer, loan.Bytes);
+                LookLater();
             }
 
-            if (window.IsDue(nowMs))
-            {
-                window.Update(nowMs, disk.Device.Limit.Bytes, disk.Device.Plan.RoundSeconds);
-                Resize();
-            }
-
-            _loans.AddLast(loan.Node);
-            loan.Writer.LoansCount++;
-            _shares.Borrow(loan.Writer, loan.Bytes);
-            LookLater();
+            CloseIfLate(loan);
         }
     }
 
-    /// <summary>The request's bytes are committed, or never will be.</summary>
-    public void Close(DiskLoan loan, bool isCommitted)
+    /// <summary>The batches of a loan that had to queue are appended or refused.</summary>
+    public void NoteDecided(DiskLoan loan)
     {
         lock (_lock)
         {
-            _committedAtMs = isCommitted ? wheel.ElapsedMs() : _committedAtMs;
-            window.CountCommitted(isCommitted ? loan.Bytes : 0);
-            if (loan.Node.List is null)
-            {
-                _writtenOffCount--;
-            }
-            else
-            {
-                Repay(loan);
-            }
+            loan.IsDecided = true;
+            CloseIfLate(loan);
+        }
+    }
 
-            if (_isBypassed && (isCommitted || _writtenOffCount == 0))
-            {
-                _isBypassed = false;
-                Resize();
-            }
+    /// <summary>Closes all loans that a round of commits has ended.</summary>
+    public void OnCommitted()
+    {
+        lock (_lock)
+        {
+            CloseEnded();
         }
     }
 
@@ -83,14 +81,20 @@ public sealed class DiskIntake(DiskExecutor disk, TimerWheel wheel, IntakeWindow
         var (nowMs, hangingMs) = (wheel.ElapsedMs(), DiskExecutor.HangingTime.TotalMilliseconds);
         lock (_lock)
         {
+            // No round tells of a partition that has failed.
+            CloseEnded();
+
             // A disk that goes on committing has only a long queue, which a write-off would make longer. But a journal
             // volume also commits while the segments hang, and the other disks must not wait for those.
             var hangs = nowMs - _committedAtMs >= hangingMs || (hasOtherDisks && disk.Device.HasHangingStep);
-            while (_loans.First?.Value is { } oldest && nowMs - oldest.OpenedAtMs >= (hangs ? hangingMs : LoanMsMax))
+            while (_writtenOffCount < _loans.Count && _loans[_writtenOffCount] is var oldest
+                && nowMs - oldest.OpenedAtMs >= (hangs ? hangingMs : LoanMsMax))
             {
                 _isBypassed |= hangs && hasOtherDisks;
                 _writtenOffCount++;
-                Repay(oldest);
+                oldest.IsWrittenOff = true;
+                EndDebt(oldest, nowMs);
+                _shares.Repay(oldest.Bytes);
             }
 
             _isScheduled = false;
@@ -102,13 +106,66 @@ public sealed class DiskIntake(DiskExecutor disk, TimerWheel wheel, IntakeWindow
 
     private void Resize() => _shares.Resize(_isBypassed ? long.MaxValue : window.Bytes);
 
-    private void Repay(DiskLoan loan)
+    // The round that commits a loan may be over before the loan is decided, and no further one may come.
+    private void CloseIfLate(DiskLoan loan)
     {
-        _loans.Remove(loan.Node);
-        _shares.Repay(loan.Bytes);
+        if (loan.IsDecided && !loan.IsCounted)
+        {
+            loan.Recycle();
+        }
+        else if (loan.IsCommitted || loan.IsVoid)
+        {
+            CloseEnded(_loans.LastIndexOf(loan));
+        }
+    }
+
+    private void CloseEnded(int firstIndex = 0)
+    {
+        if (_loans.Count == 0)
+        {
+            return;
+        }
+
+        var (nowMs, keptCount, repaidBytes, hasCommitted) = (wheel.ElapsedMs(), firstIndex, 0L, false);
+        foreach (var loan in CollectionsMarshal.AsSpan(_loans)[firstIndex..])
+        {
+            var isCommitted = loan.IsCommitted;
+            if (!isCommitted && !loan.IsVoid)
+            {
+                _loans[keptCount++] = loan;
+                continue;
+            }
+
+            hasCommitted |= isCommitted;
+            window.CountCommitted(isCommitted ? loan.Bytes : 0);
+            if (loan.IsWrittenOff)
+            {
+                _writtenOffCount--;
+            }
+            else
+            {
+                repaidBytes += loan.Bytes;
+                EndDebt(loan, nowMs);
+            }
+
+            loan.Recycle();
+        }
+
+        _loans.RemoveRange(keptCount, _loans.Count - keptCount);
+        _shares.Repay(repaidBytes);
+        _committedAtMs = hasCommitted ? nowMs : _committedAtMs;
+        if (_isBypassed && (hasCommitted || _writtenOffCount == 0))
+        {
+            _isBypassed = false;
+            Resize();
+        }
+    }
+
+    private void EndDebt(DiskLoan loan, long nowMs)
+    {
         if (--loan.Writer.LoansCount == 0 && loan.Writer.IsHeld)
         {
-            _shares.NoteIdle(loan.Writer, wheel.ElapsedMs());
+            _shares.NoteIdle(loan.Writer, nowMs);
         }
     }
 

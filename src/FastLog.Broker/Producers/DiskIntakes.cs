@@ -26,5 +26,10 @@ public sealed class DiskIntakes(TimerWheel wheel, int backoffMs, bool hasSeveral
         return writers[^1];
     }
 
-    private DiskIntake Create(DiskExecutor disk) => new(disk, wheel, new IntakeWindow(backoffMs), hasSeveralDisks);
+    private DiskIntake Create(DiskExecutor disk)
+    {
+        var intake = new DiskIntake(disk, wheel, new IntakeWindow(backoffMs), hasSeveralDisks);
+        disk.Committed += intake.OnCommitted;
+        return intake;
+    }
 }

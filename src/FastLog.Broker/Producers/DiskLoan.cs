@@ -7,26 +7,33 @@ namespace FastLog.Broker.Producers;
 
 /// <summary>
 /// The bytes that one produce has sent to one disk, until that disk has committed them. Its largest batch stands for
-/// all, so that many small batches cost one wait. Pooled, and used by one thread at a time.
+/// all. It waits nowhere: its <see cref="DiskIntake"/> looks at it after each round of commits. Pooled.
 /// </summary>
-public sealed class DiskLoan : IOffsetWaiter
+public sealed class DiskLoan
 {
     private static readonly ObjectPool<DiskLoan> Spare = ObjectPools.Of(() => new DiskLoan(), keptMax: 8192);
 
     private (Partition? Partition, long EndOffset, long Bytes) _largest;
 
-    private DiskLoan() => Node = new(this);
-
     public DiskWriter Writer { get; private set; } = null!;
 
     public long Bytes { get; set; }
 
-    /// <summary>Its place among the open loans of its <see cref="DiskIntake"/>.</summary>
-    public LinkedListNode<DiskLoan> Node { get; }
+    /// <summary>Whether all its batches are appended or refused. From then on it belongs to the intake.</summary>
+    public bool IsDecided { get; set; }
 
+    /// <summary>Whether the intake has it in its list.</summary>
     public bool IsCounted { get; set; }
 
+    /// <summary>Whether its bytes no longer count, although they are not committed.</summary>
+    public bool IsWrittenOff { get; set; }
+
     public long OpenedAtMs { get; set; }
+
+    public bool IsCommitted => IsDecided && _largest.Partition?.Log.DurableEndOffset >= _largest.EndOffset;
+
+    /// <summary>Whether no commit is to be expected for it.</summary>
+    public bool IsVoid => IsDecided && _largest.Partition?.Failure != ErrorCode.None;
 
     public static DiskLoan Rent(DiskWriter writer)
     {
@@ -44,32 +51,10 @@ public sealed class DiskLoan : IOffsetWaiter
         }
     }
 
-    /// <summary>All its batches are appended or refused. The caller must not touch the loan any more.</summary>
-    public void CloseWhenCommitted()
-    {
-        if (!IsCounted)
-        {
-            Recycle();
-        }
-        else if (_largest.Partition?.TryWaitForOwnDisk(this, _largest.EndOffset) != true)
-        {
-            Close(isCommitted: _largest.Partition is not null);
-        }
-    }
-
-    public void OnOffsetReached(Partition p) => Close(isCommitted: true);
-
-    public void OnPartitionFailed(Partition p, ErrorCode error) => Close(isCommitted: false);
-
-    private void Close(bool isCommitted)
-    {
-        Writer.Intake.Close(this, isCommitted);
-        Recycle();
-    }
-
-    private void Recycle()
+    public void Recycle()
     {
         (Writer, Bytes, _largest) = (null!, 0, default);
+        (IsDecided, IsCounted, IsWrittenOff) = (false, false, false);
         Spare.Return(this);
     }
 }

@@ -23,7 +23,7 @@ public sealed partial class ProduceHandler
     private bool IsKnownToPass(string topic, SchemaValidation asked, in ReadOnlySequence<byte> batch) =>
         Validator is { } validator && validator.Check(topic, asked, batch) is null;
 
-    private async Task ValidateAsync(ProduceAppends produce, List<DoubtedBatch> doubted)
+    private async Task ValidateAsync(ProduceOperation produce, List<DoubtedBatch> doubted)
     {
         // Parsing a schema can take seconds, which the other connections of this thread must not wait.
         var problem = Validator is not { } validator ? "this broker has no schema registry running"
@@ -39,7 +39,7 @@ public sealed partial class ProduceHandler
             ? Validator!.Check(batch.Partition.Topic, asked, new(batch.Bytes), mayParse: true)
             : null;
 
-    private void Decide(ProduceAppends produce, DoubtedBatch batch, string? problem)
+    private void Decide(ProduceOperation produce, DoubtedBatch batch, string? problem)
     {
         var (partition, sent, bytes, entry) = batch;
         if (problem is not null)
@@ -47,7 +47,7 @@ public sealed partial class ProduceHandler
             // Producers come again for this error, without looking for another leader.
             produce.Refuse(
                 sent.Topic, entry, ErrorCode.NotEnoughReplicas, $"Schema ids cannot be validated now: {problem}");
-            _order.Note(sent, entry.ErrorCode);
+            Order.Note(sent, entry.ErrorCode);
         }
         else if (FaultsOf(batch) is { } faults)
         {

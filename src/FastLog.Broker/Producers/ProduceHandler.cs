@@ -37,11 +37,6 @@ public sealed partial class ProduceHandler(
     private readonly OperationPool<ProduceOperation> _operations =
         new(pool => new ProduceOperation(pool, wheel, hints));
 
-    private readonly OperationPool<ProduceAppends> _produces =
-        new(pool => new ProduceAppends(pool, wheel, new BatchOrder(wheel, rivals)));
-
-    private readonly BatchOrder _order = new(wheel, rivals);
-
     public override ApiKey ApiKey => ApiKey.Produce;
 
     public override RequestStream? Stream => RequestStreams.Produces;
@@ -49,11 +44,13 @@ public sealed partial class ProduceHandler(
     /// <summary>Produces that are worked on or wait for their records to be durable.</summary>
     public int InFlightCount => _operations.RentedCount;
 
-    /// <inheritdoc cref="ProduceAppends.HasSeveralDisks"/>
+    /// <summary>Whether a hanging disk refuses batches at once, so that the connection goes on for others.</summary>
     public bool HasSeveralDisks { get; init; }
 
     /// <summary>Shares each disk among the connections that write to it.</summary>
     public DiskIntakes Intakes { get; init; } = new(wheel, backoffMs: 0, hasSeveralDisks: false);
+
+    internal BatchOrder Order { get; } = new(wheel, rivals);
 
     internal override void Handle(in RequestContext context, ref MessageReader body)
     {
@@ -65,9 +62,10 @@ public sealed partial class ProduceHandler(
         var admission = request.TransactionalId is not null && gate is not null
             ? gate.Look(request, context.Version, refusals, context.State.UsualPartitions)
             : ProduceAdmission.Known;
-        var produce = _produces.Rent();
-        produce.Begin(context, request, _operations.Rent(), Intakes);
-        (produce.Admission, produce.Refusals, produce.HasSeveralDisks) = (admission, refusals, HasSeveralDisks);
+        var produce = _operations.Rent();
+        produce.Begin(context, request.Acks, request.TimeoutMs);
+        produce.BeginAppends(this, isTransactional: request.TransactionalId is not null);
+        (produce.Admission, produce.Refusals) = (admission, refusals);
         if (admission.MustAsk || !context.State.Line.IsEmpty)
         {
             var line = context.State.Line;
@@ -118,7 +116,7 @@ public sealed partial class ProduceHandler(
     }
 
     /// <summary>Puts a request at the end of its connection's line, and asks its coordinator meanwhile.</summary>
-    private void PutOff(ProduceAppends produce, ProduceRequest? unadmitted, long bytes)
+    private void PutOff(ProduceOperation produce, ProduceRequest? unadmitted, long bytes)
     {
         var context = produce.Context;
         var line = context.State.Line;
@@ -138,7 +136,7 @@ public sealed partial class ProduceHandler(
     }
 
     /// <summary>Goes on with a request in the line. Its frame is gone then.</summary>
-    private async Task HandleLaterAsync(ProduceAppends produce, ProduceRequest? unadmitted, Task before, Task asking)
+    private async Task HandleLaterAsync(ProduceOperation produce, ProduceRequest? unadmitted, Task before, Task asking)
     {
         var context = produce.Context;
         await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -181,7 +179,7 @@ public sealed partial class ProduceHandler(
         return request;
     }
 
-    private void AppendAll(ProduceAppends produce, ProduceRequest request)
+    private void AppendAll(ProduceOperation produce, ProduceRequest request)
     {
         var state = produce.Context.State;
         var bytesBefore = state.BatchesBytes;
@@ -190,6 +188,8 @@ public sealed partial class ProduceHandler(
         using var together = OneCommit.Begin();
         foreach (var topic in request.TopicData)
         {
+            // By its id, records never reach a new topic of the same name.
+            var led = IsById(produce) ? replicas.FindLed(topic.TopicId) : replicas.FindLed(topic.Name);
             var topicEntry = produce.Response.Responses.Add();
             (topicEntry.Name, topicEntry.TopicId) = (topic.Name, topic.TopicId);
             foreach (var data in topic.PartitionData)
@@ -198,16 +198,19 @@ public sealed partial class ProduceHandler(
                 entry.Index = data.Index;
                 state.BatchesCount++;
                 state.BatchesBytes += data.Records.SizeInBytes;
-                Append(produce, topic, data, entry);
+                Append(produce, topic, led.Find(data.Index), data, entry);
             }
         }
 
         state.Racks?.Count(produce.Context, RackPaths.Produce, state.BatchesBytes - bytesBefore, request.ClientRack);
     }
 
+    private static bool IsById(ProduceOperation produce) => produce.Context.Version >= TopicIdVersionMin;
+
     private void Append(
-        ProduceAppends produce,
+        ProduceOperation produce,
         ProduceRequest.TopicProduceData topic,
+        Partition? partition,
         ProduceRequest.PartitionProduceData data,
         Entry entry)
     {
@@ -219,18 +222,15 @@ public sealed partial class ProduceHandler(
             produce.Refuse(topic.Name, entry, ofTopic);
             if (isBatch && ofTopic == ErrorCode.UnknownTopicId)
             {
-                _order.NoteUnknown(sent, topic.TopicId);
+                Order.NoteUnknown(sent, topic.TopicId);
             }
 
             return;
         }
 
-        // By its id, records never reach a new topic of the same name.
-        var isById = produce.Context.Version >= TopicIdVersionMin;
-        var partition = isById ? replicas.Find(topic.TopicId, data.Index) : replicas.Find(topic.Name, data.Index);
         var refusal = produce.Acks is not (0 or 1 or AcksAll) ? ErrorCode.InvalidRequiredAcks
-            : partition is not null ? Refuse(produce, partition, isBatch ? header : null)
-            : isById ? replicas.WhyMissing(topic.TopicId, data.Index)
+            : partition is not null ? Refuse(produce, partition, isBatch, header)
+            : IsById(produce) ? replicas.WhyMissing(topic.TopicId, data.Index)
             : replicas.WhyMissing(topic.Name, data.Index);
         refusal = refusal == ErrorCode.None ? produce.Admission.ErrorOf(partition!) : refusal;
         if (refusal != ErrorCode.None)
@@ -238,7 +238,7 @@ public sealed partial class ProduceHandler(
             produce.Refuse(topic.Name, entry, refusal);
             if (isBatch)
             {
-                _order.Note(sent, refusal);
+                Order.Note(sent, refusal);
             }
         }
         else if (partition!.Settings.SchemaValidation is { } asked && !IsKnownToPass(topic.Name, asked, records))
@@ -251,7 +251,8 @@ public sealed partial class ProduceHandler(
         }
     }
 
-    private static ErrorCode Refuse(ProduceAppends produce, Partition partition, RecordBatchHeader? batch)
+    private static ErrorCode Refuse(
+        ProduceOperation produce, Partition partition, bool isBatch, in RecordBatchHeader header)
     {
         ref readonly var context = ref produce.Context;
         if (InternalTopics.IsInternal(partition.Topic) && context.Header.ClientId != AdminClientId)
@@ -271,7 +272,7 @@ public sealed partial class ProduceHandler(
             return ErrorCode.NotLeaderOrFollower;
         }
 
-        if (batch is not { } header)
+        if (!isBatch)
         {
             // Null, nothing, or less than a header: not the one batch that there must be.
             return ErrorCode.InvalidRecord;

@@ -1,9 +1,7 @@
-using System.Buffers;
 using System.Collections.Concurrent;
 using FastLog.Broker.Delayed;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
-using FastLog.Records;
 
 namespace FastLog.Broker.Requests;
 
@@ -39,25 +37,15 @@ public sealed class TopicTraffic(Func<MetadataImage> image)
     public IEnumerable<(string Topic, long Value)> ByTopic(TrafficCount count) =>
         _topics.Select(topic => (topic.Key, Volatile.Read(ref topic.Value[(int)count])));
 
-    /// <summary>Counts one partition of a produce.</summary>
-    public void CountProduce(string topic, in ReadOnlySequence<byte> batch, ErrorCode error)
+    /// <summary>Counts the batches that one produce has brought for a topic.</summary>
+    public void CountProduce(string topic, long batchesCount, long failedCount, long bytes, long records)
     {
-        // A client that comes to the wrong broker is no failure: every change of leader has some.
-        if (error is ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId
-            || Find(topic) is not { } counts)
+        if (Find(topic) is { } counts)
         {
-            return;
-        }
-
-        Add(counts, TrafficCount.TotalProduceRequests, 1);
-        if (error != ErrorCode.None)
-        {
-            Add(counts, TrafficCount.FailedProduceRequests, 1);
-        }
-        else if (RecordBatchHeader.TryRead(batch, out var header))
-        {
-            Add(counts, TrafficCount.BytesIn, batch.Length);
-            Add(counts, TrafficCount.MessagesIn, header.RecordsCount);
+            Add(counts, TrafficCount.TotalProduceRequests, batchesCount);
+            Add(counts, TrafficCount.FailedProduceRequests, failedCount);
+            Add(counts, TrafficCount.BytesIn, bytes);
+            Add(counts, TrafficCount.MessagesIn, records);
         }
     }
 

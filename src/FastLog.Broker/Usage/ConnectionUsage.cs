@@ -45,9 +45,9 @@ internal sealed class ConnectionUsage(UsageService service, Connection connectio
     /// <summary>Reads the clock, once for all partitions of a request, or of an answer that has waited.</summary>
     public void NoteTime() => _recent.Note(service.NowMs, (_receivedBytes, connection.BytesSent, _requestsCount));
 
-    /// <summary>Counts one partition of a produce or a fetch. Any thread may call it.</summary>
-    public void CountRecords(UsageKind kind, Partition partition, long bytes, long records) =>
-        CountRecords(kind, partition.Replica.TopicId, partition.Index, bytes, records);
+    /// <summary>Begins to count the partitions of a produce or a fetch. Any thread may call it.</summary>
+    public UsageTally BeginTally(UsageKind kind) =>
+        new(service.Meters, _recent.LastMs, _client ?? UsageClient.Others, kind);
 
     public void CountRecords(UsageKind kind, Guid topicId, int index, long bytes, long records) =>
         service.Meters.CountRecords(

@@ -27,8 +27,9 @@ internal struct RecentTotals<T>
     // The longest window touches 13 slots, and a writer may begin another one while it is read.
     private const int SlotsCount = (UsageWindow.LengthMsMax / UsageWindow.SlotMs) + 2;
 
-    private Slots _slots;
+    // It comes first, so that it shares a cache line with the totals.
     private long _lastMs;
+    private Slots _slots;
 
     /// <summary>When the totals last grew.</summary>
     public long LastMs => Volatile.Read(ref _lastMs);

@@ -11,11 +11,11 @@ internal sealed class UsageMeter
     /// <summary>When it last counted.</summary>
     public long LastMs => _recent.LastMs;
 
-    /// <summary>Counts one request.</summary>
-    public void Add(long nowMs, long bytes, long records)
+    /// <summary>Counts requests. One that names several partitions counts for each.</summary>
+    public void Add(long nowMs, long bytes, long records, long requests = 1)
     {
         _recent.Note(nowMs, _totals);
-        Interlocked.Increment(ref _totals.Requests);
+        Interlocked.Add(ref _totals.Requests, requests);
         if (bytes > 0)
         {
             Interlocked.Add(ref _totals.Bytes, bytes);

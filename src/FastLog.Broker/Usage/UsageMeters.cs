@@ -16,11 +16,14 @@ internal sealed class UsageMeters(int clientMetersMax)
 
     private const int RatesKeptMs = UsageWindow.LengthMsMax + UsageWindow.SlotMs;
 
-    private readonly ConcurrentDictionary<PartitionKey, UsageMeter> _partitions = new();
+    private readonly ConcurrentDictionary<(UsageKind Kind, Guid TopicId), PartitionMeters> _topics = new();
     private readonly ConcurrentDictionary<ClientKey, UsageMeter> _clients = new();
     private int _clientMetersCount;
 
-    public IEnumerable<KeyValuePair<PartitionKey, UsageMeter>> Partitions => _partitions;
+    public IEnumerable<KeyValuePair<PartitionKey, UsageMeter>> Partitions =>
+        from topic in _topics
+        from one in topic.Value.All
+        select KeyValuePair.Create(new PartitionKey(topic.Key.Kind, topic.Key.TopicId, one.Index), one.Meter);
 
     public IEnumerable<KeyValuePair<ClientKey, UsageMeter>> Clients => _clients;
 
@@ -29,19 +32,24 @@ internal sealed class UsageMeters(int clientMetersMax)
 
     public void CountRecords(long nowMs, UsageClient client, PartitionKey partition, long bytes, long records)
     {
-        _partitions.GetOrAdd(partition, static (_, atMs) => new(atMs), nowMs).Add(nowMs, bytes, records);
-
-        // A follower fetches all topics, and would take the room of real clients.
-        var topicId = partition.Kind == UsageKind.Replicated ? Guid.Empty : partition.TopicId;
-        MeterOf(new(partition.Kind, topicId, client), nowMs).Add(nowMs, bytes, records);
+        var tally = new UsageTally(this, nowMs, client, partition.Kind);
+        tally.Add(partition.TopicId, partition.Index, bytes, records);
+        tally.End();
     }
+
+    public PartitionMeters PartitionsOf(UsageKind kind, Guid topicId) =>
+        _topics.GetOrAdd((kind, topicId), static _ => new());
+
+    /// <summary>A follower fetches all topics, and would take the room of real clients. So it has one meter.</summary>
+    public UsageMeter ClientMeterOf(UsageKind kind, Guid topicId, UsageClient client, long nowMs) =>
+        MeterOf(new(kind, kind == UsageKind.Replicated ? Guid.Empty : topicId, client), nowMs);
 
     /// <summary>Drops the meters that have been idle for long.</summary>
     public void Sweep(long nowMs)
     {
-        foreach (var idle in _partitions.Where(one => nowMs - one.Value.LastMs > RatesKeptMs))
+        foreach (var idle in _topics.Where(topic => topic.Value.Sweep(nowMs - RatesKeptMs)))
         {
-            _partitions.TryRemove(idle);
+            _topics.TryRemove(idle);
         }
 
         var keptMs = Volatile.Read(ref _clientMetersCount) > clientMetersMax / 2 ? RatesKeptMs : ClientKeptMs;

@@ -90,7 +90,8 @@ internal sealed partial class AnswerWriter
         _deferredBytes += sizeInBytes;
 
         // The fetcher waits for the earlier sync, and that would wait for a roll of one of its logs.
-        DeferredEnd = RunAfterAsync(Task.WhenAll(DeferredEnd, _earlierSync), follower, kind, work);
+        var earlierSync = _earlierSync?.WhenCommitted() ?? Task.CompletedTask;
+        DeferredEnd = RunAfterAsync(Task.WhenAll(DeferredEnd, earlierSync), follower, kind, work);
         _deferred.Enqueue((follower, sizeInBytes, DeferredEnd));
         _ = TellAfterAsync(DeferredEnd);
     }

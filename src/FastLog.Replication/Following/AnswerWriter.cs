@@ -7,9 +7,9 @@ using FastLog.Storage;
 namespace FastLog.Replication;
 
 /// <summary>
-/// Brings the answers of one fetcher into the logs of its disk. An answer stays on the thread that received it while
-/// memory takes it. Otherwise one thread of the disk writes it straight from its frame, so it costs one wake-up and one
-/// commit, however many partitions it has.
+/// Brings the answers of one fetcher into the logs of its disk. The thread that has received an answer appends it to
+/// memory. What memory does not take is written by one thread of the disk, straight from the frame, so that costs one
+/// wake-up and one further commit, however many partitions it concerns.
 /// <para>Only the fetcher's loop calls this, with one answer at a time.</para>
 /// </summary>
 /// <param name="owner">The broker's fetchers.</param>
@@ -21,17 +21,14 @@ internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor d
     private const int TurnMsMax = 50;
 
     private readonly ReplicationContext _context = owner.Context;
-    private readonly Queue<(IFollower Follower, FetchAsk Ask, FetchResponse.PartitionData Data)> _parts = [];
+    private readonly Queue<Part> _parts = [];
     private readonly List<PartitionLog> _unsynced = [];
-    private Task _earlierSync = Task.CompletedTask;
+    private CommitBarrier? _earlierSync;
     private CommitBarrier? _barrier;
     private TaskCompletionSource? _turn;
     private Exception? _failure;
     private long _fetchedBytes;
     private (long Bytes, int Count, int Min, int Max) _appends;
-
-    // The first part's records, if they were checked before memory turned them down.
-    private BatchAdmission? _admission;
 
     /// <summary>Bytes of records that came from the leader.</summary>
     public long FetchedBytes => Volatile.Read(ref _fetchedBytes);
@@ -56,21 +53,17 @@ internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor d
     /// <summary>Completes when the answer's frame is free. The caller may go on upon a thread of the disk.</summary>
     /// <param name="response">The answer.</param>
     /// <param name="session">What was asked for.</param>
-    /// <param name="earlierSync">The sync of the answer before.</param>
-    /// <returns>What waits for this answer's sync.</returns>
-    public async ValueTask<CommitBarrier> WriteAsync(
-        FetchResponse response, FollowerFetchSession session, Task earlierSync)
+    /// <param name="sync">Is to wait for this answer's sync.</param>
+    /// <param name="earlierSync">The sync of the last answer that has none yet; null for none.</param>
+    public async ValueTask WriteAsync(
+        FetchResponse response, FollowerFetchSession session, CommitBarrier sync, CommitBarrier? earlierSync)
     {
-        var barrier = new CommitBarrier(_context.Background);
-        (_barrier, _earlierSync, _appends, _admission) = (barrier, earlierSync, default, null);
+        (_barrier, _earlierSync, _appends) = (sync, earlierSync, default);
         SyncedBytes = 0;
         _unsynced.Clear();
         _parts.Clear();
         OutOfRange.Clear();
-        if (Split(response, session) == AnswerCost.Memory)
-        {
-            WriteToMemory();
-        }
+        WriteToMemory(response, session);
 
         while (_parts.Count > 0)
         {
@@ -84,8 +77,6 @@ internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor d
         {
             await DeferredEnd.ConfigureAwait(false);
         }
-
-        return barrier;
     }
 
     /// <summary>Sends the rest of the last answer to the disk, which went to logs without syncs.</summary>
@@ -102,8 +93,7 @@ internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor d
             var endMs = _context.NowMs + TurnMsMax;
             while (_context.NowMs < endMs && _parts.TryDequeue(out var part))
             {
-                Write(part.Follower, part.Ask, part.Data);
-                _admission = null;
+                Write(part);
             }
         }
         catch (Exception failure)
@@ -114,54 +104,42 @@ internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor d
 
     void IDiskWork.Finish() => _ = _failure is null ? _turn!.TrySetResult() : _turn!.TrySetException(_failure);
 
-    /// <returns>The cost of the parts that stay in the round.</returns>
-    private AnswerCost Split(FetchResponse response, FollowerFetchSession session)
+    private void WriteToMemory(FetchResponse response, FollowerFetchSession session)
     {
-        var roundCost = AnswerCost.Memory;
+        using var together = OneCommit.Begin();
         foreach (var topic in response.Responses)
         {
             foreach (var data in topic.Partitions)
             {
-                if (session.Take(topic.TopicId, data) is not var (follower, ask))
+                // Otherwise it is asked for again: by a fetcher of the log's new disk, or after the deferred work.
+                if (session.Take(topic.TopicId, data) is var (follower, ask)
+                    && follower.Replica.Log.Disk == disk && !Holds(follower))
                 {
-                    continue;
-                }
-
-                if (follower.Replica.Log.Disk != disk || Holds(follower))
-                {
-                    // It is asked for again: by a fetcher of the log's new disk, or after the deferred work.
-                    continue;
-                }
-
-                var cost = follower.CostOf(data);
-                if (cost is AnswerCost.Roll or AnswerCost.Cut)
-                {
-                    DeferAnswer(follower, ask, data, isCut: cost == AnswerCost.Cut);
-                }
-                else
-                {
-                    _parts.Enqueue((follower, ask, data));
-                    roundCost = cost == AnswerCost.Write ? cost : roundCost;
+                    WriteToMemory(follower, ask, data);
                 }
             }
         }
-
-        return roundCost;
     }
 
-    private void WriteToMemory()
+    private void WriteToMemory(IFollower follower, in FetchAsk ask, FetchResponse.PartitionData data)
     {
-        using var together = OneCommit.Begin();
-        while (_parts.TryPeek(out var part)
-            && part.Follower.TryAnswerInMemory(part.Ask, part.Data, out _admission) is { } step)
+        if (follower.CostOf(data) is not AnswerCost.Append and var cost)
         {
-            _parts.Dequeue();
-            Note(part.Follower, step, part.Data.Records.SizeInBytes);
+            DeferAnswer(follower, ask, data, isCut: cost == AnswerCost.Cut);
+        }
+        else if (follower.TryAnswerInMemory(ask, data, out var admission) is { } step)
+        {
+            Note(follower, step, data.Records.SizeInBytes);
+        }
+        else
+        {
+            _parts.Enqueue(new(follower, ask, data, admission));
         }
     }
 
-    private void Write(IFollower follower, in FetchAsk ask, FetchResponse.PartitionData data)
+    private void Write(in Part part)
     {
+        var (follower, ask, data, admission) = part;
         var line = follower.Replica.Log.Writes;
         if (!line.TryEnter())
         {
@@ -171,7 +149,7 @@ internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor d
 
         try
         {
-            Note(follower, follower.OnAnswer(ask, data, _admission), data.Records.SizeInBytes);
+            Note(follower, follower.OnAnswer(ask, data, admission), data.Records.SizeInBytes);
         }
         finally
         {
@@ -220,4 +198,8 @@ internal sealed partial class AnswerWriter(ReplicaFetchers owner, DiskExecutor d
             _context.FollowerQuota.Add(fetchedBytes, _context.NowMs);
         }
     }
+
+    /// <summary>One partition's answer that needs the disk, with its records' check if memory has made that.</summary>
+    private readonly record struct Part(
+        IFollower Follower, FetchAsk Ask, FetchResponse.PartitionData Data, BatchAdmission? Admission);
 }

@@ -1,3 +1,4 @@
+using System.Threading.Tasks.Sources;
 using FastLog.Records;
 using FastLog.Replication.Context;
 
@@ -7,32 +8,39 @@ namespace FastLog.Replication;
 /// What a fetcher's loop sleeps on. The loop goes on upon the thread that wakes it: the one that has read an answer,
 /// or the one that has synced, because handing over to another thread costs more than sending a fetch.
 /// </summary>
-internal sealed class FetcherSignal : IThreadPoolWorkItem, IAsyncDisposable
+internal sealed class FetcherSignal : IValueTaskSource<bool>, IThreadPoolWorkItem, IAsyncDisposable
 {
-    private readonly ReplicationContext _context;
     private readonly ITimer _alarm;
-    private TaskCompletionSource<bool> _woken = new();
+    private ManualResetValueTaskSourceCore<bool> _woken;
+    private State _state;
     private long _alarmAtTicks = long.MaxValue;
     private int _hasNews;
     private int _isQueued;
 
     public FetcherSignal(ReplicationContext context)
     {
-        _context = context;
         _alarm = context.Time.CreateTimer(
             static signal => ((FetcherSignal)signal!).Ring(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>To be called before the loop looks at its state.</summary>
-    /// <returns>What completes at the next wake-up, with true on a thread that may append an answer.</returns>
-    public Task<bool> Listen()
+    private enum State
     {
-        if (_woken.Task.IsCompleted)
-        {
-            Interlocked.Exchange(ref _woken, new());
-        }
+        Listening,
+        Waiting,
+        Woken,
+        WokenToAppend,
+    }
 
-        return _woken.Task;
+    /// <summary>To be called before the loop looks at its state.</summary>
+    public void Listen() => Interlocked.Exchange(ref _state, State.Listening);
+
+    /// <summary>Ends with the first wake-up since <see cref="Listen"/>, and gives true on a thread that may append an
+    /// answer.</summary>
+    public ValueTask<bool> WaitAsync()
+    {
+        _woken.Reset();
+        var seen = Interlocked.CompareExchange(ref _state, State.Waiting, State.Listening);
+        return seen == State.Listening ? new(this, _woken.Version) : new(seen == State.WokenToAppend);
     }
 
     /// <summary>Whether <see cref="OnNews"/> was called since the last look.</summary>
@@ -66,6 +74,14 @@ internal sealed class FetcherSignal : IThreadPoolWorkItem, IAsyncDisposable
 
     public ValueTask DisposeAsync() => _alarm.DisposeAsync();
 
+    bool IValueTaskSource<bool>.GetResult(short token) => _woken.GetResult(token);
+
+    ValueTaskSourceStatus IValueTaskSource<bool>.GetStatus(short token) => _woken.GetStatus(token);
+
+    void IValueTaskSource<bool>.OnCompleted(
+        Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
+        _woken.OnCompleted(continuation, state, token, flags);
+
     void IThreadPoolWorkItem.Execute()
     {
         Volatile.Write(ref _isQueued, 0);
@@ -81,7 +97,11 @@ internal sealed class FetcherSignal : IThreadPoolWorkItem, IAsyncDisposable
     private void Wake(bool mayAppend)
     {
         // Either the loop sees what has changed, or this sees what the loop listens to.
-        Interlocked.MemoryBarrier();
-        _context.Background.Give(Volatile.Read(ref _woken), mayAppend);
+        var woken = mayAppend ? State.WokenToAppend : State.Woken;
+        if (Interlocked.CompareExchange(ref _state, woken, State.Listening) == State.Waiting
+            && Interlocked.CompareExchange(ref _state, woken, State.Waiting) == State.Waiting)
+        {
+            _woken.SetResult(mayAppend);
+        }
     }
 }

@@ -187,15 +187,19 @@ internal sealed partial class FollowerReplica : IFollowerRole, IFollower, ILogLi
 
     public AnswerCost CostOf(FetchResponse.PartitionData data) =>
         data.DivergingEpoch.EndOffset >= 0 ? AnswerCost.Cut
-        : data.Records.SizeInBytes <= 0 ? AnswerCost.Memory
-        : Log.MayRollFor(data.Records.Bytes) ? AnswerCost.Roll
-        : Log.Gathering.IsGathering ? AnswerCost.Memory
-        : AnswerCost.Write;
+        : data.Records.SizeInBytes > 0 && Log.MayRollFor(data.Records.Bytes) ? AnswerCost.Roll
+        : AnswerCost.Append;
 
     public FollowerStep? TryAnswerInMemory(
         in FetchAsk asked, FetchResponse.PartitionData data, out BatchAdmission? admission)
     {
         admission = null;
+        if (data.Records.SizeInBytes > 0 && !Log.Gathering.MayGather(Log.Config))
+        {
+            // The threads of the disk then check the records too, side by side.
+            return null;
+        }
+
         using (_gate.Enter())
         {
             if (_isStopped || _gate.IsAtDisk)

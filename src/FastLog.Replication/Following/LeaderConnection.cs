@@ -1,5 +1,6 @@
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Replication.Following;
 using FastLog.Security.Connecting;
 
 namespace FastLog.Replication;
@@ -7,32 +8,12 @@ namespace FastLog.Replication;
 /// <summary>Fetches over a connection to another node.</summary>
 internal class LeaderConnection(NodeConnection connection, short fetchVersion) : ILeaderConnection
 {
-    // More than this is not checked and written on the thread that watches the sockets.
-    private const int LongAnswerBytes = 4 * 1024 * 1024;
-
     public short FetchVersion => fetchVersion;
 
     public bool IsOpen => connection.IsOpen;
 
-    public virtual async ValueTask<IDisposable> FetchAsync(FetchRequest request, FetchResponse response)
-    {
-        var frame = await connection.SendAsync(request, fetchVersion).ConfigureAwait(false);
-        if (frame.Payload.Length > LongAnswerBytes)
-        {
-            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        }
-
-        try
-        {
-            connection.Decode(frame, response, fetchVersion);
-            return frame;
-        }
-        catch
-        {
-            frame.Dispose();
-            throw;
-        }
-    }
+    public virtual ValueTask<IDisposable> FetchAsync(FetchRequest request, FetchResponse response) =>
+        ArrivingAnswer.FetchAsync(connection, request, response, fetchVersion);
 
     public void Report(FetchRequest report) => _ = ReportAsync(report);
 

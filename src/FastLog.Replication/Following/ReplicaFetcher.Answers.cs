@@ -7,8 +7,8 @@ namespace FastLog.Replication;
 /// <content>Answers go into the logs in order, and stay in the window until they are synced.</content>
 public sealed partial class ReplicaFetcher
 {
-    private readonly List<(Task Sync, long Bytes, TimeSpan Since)> _unsynced = [];
-    private Task _lastSync = Task.CompletedTask;
+    private readonly List<(CommitBarrier Sync, long Bytes, TimeSpan Since)> _unsynced = [];
+    private readonly Stack<CommitBarrier> _spareSyncs = [];
 
     // When the last answer was written, if the leader had more then.
     private TimeSpan? _behindSince;
@@ -28,7 +28,7 @@ public sealed partial class ReplicaFetcher
     {
         var (fetch, answeredAt) = (_pending.Take(), Now);
         var response = fetch.Response;
-        using (await fetch.Answer.ConfigureAwait(false))
+        using (fetch.TakeFrame())
         {
             if (fetch.GoesOnStreaming && !_session.IsStreaming)
             {
@@ -78,22 +78,31 @@ public sealed partial class ReplicaFetcher
         try
         {
             var since = Now;
-            var barrier = await _writer.WriteAsync(response, _session, _lastSync).ConfigureAwait(false);
-            var sync = written = barrier.WhenCommitted();
+            var sync = _spareSyncs.TryPop(out var spare) ? spare : new CommitBarrier(OnNews);
+            sync.Reset();
+            await _writer.WriteAsync(response, _session, sync, _unsynced is [.., var last] ? last.Sync : null)
+                .ConfigureAwait(false);
+
+            // The end of the sync is news even when a log has failed.
+            var isUnsynced = sync.TryWait(_owner.Progress.Begin(_disk.Path));
             if (YieldsToCommits)
             {
                 _disk.Device.CountCopied(_writer.SyncedBytes);
-                written = _disk.Device.HasCommits ? Task.WhenAll(sync, _writer.WriteBackAsync()) : sync;
+                written = _disk.Device.HasCommits
+                    ? Task.WhenAll(sync.WhenCommitted(), _writer.WriteBackAsync())
+                    : sync.WhenCommitted();
             }
 
-            if (!sync.IsCompleted)
+            if (isUnsynced)
             {
-                _lastSync = sync;
                 _unsynced.Add((sync, _writer.AppendedBytes, since));
                 _window.OnUnsynced(_writer.AppendedBytes);
                 _window.OnRecords(_writer.PartBytes.Min, since);
                 _window.OnRecords(_writer.PartBytes.Max, since);
-                _ = WatchAsync(sync);
+            }
+            else
+            {
+                _spareSyncs.Push(sync);
             }
         }
         finally
@@ -109,25 +118,15 @@ public sealed partial class ReplicaFetcher
             ? new(_disk.Device.TakeTurnAsync(BacklogKind.Replicas, _disk.Device.PieceBytesOf(BacklogKind.Replicas) / 2))
             : default;
 
-    /// <summary>Shows health how old an unsynced answer is. Its end is news even when a log has failed.</summary>
-    private async Task WatchAsync(Task sync)
-    {
-        using (_owner.Progress.Begin(_disk.Path))
-        {
-            await sync.ConfigureAwait(false);
-        }
-
-        OnNews();
-    }
-
     private void ForgetSynced(TimeSpan now)
     {
         for (var i = _unsynced.Count - 1; i >= 0; i--)
         {
-            if (_unsynced[i] is { Sync.IsCompleted: true } synced)
+            if (_unsynced[i] is { Sync.IsCommitted: true } synced)
             {
                 _window.OnSynced(synced.Bytes, synced.Since, now);
                 _unsynced.RemoveAt(i);
+                _spareSyncs.Push(synced.Sync);
             }
         }
     }

@@ -48,6 +48,7 @@ public sealed partial class ReplicaFetcher : IAsyncDisposable
     private readonly PendingFetches _pending;
     private readonly AnswerWriter _writer;
     private readonly FetchRequest _request = new();
+    private readonly Predicate<IFollower> _hasLeft;
     private readonly long _startTimestamp;
 
     // Those that do not rest in the session.
@@ -69,6 +70,7 @@ public sealed partial class ReplicaFetcher : IAsyncDisposable
         _signal = new FetcherSignal(_context);
         _pending = new PendingFetches(_signal.OnAnswer);
         _writer = new AnswerWriter(owner, disk, _signal.OnNews);
+        _hasLeft = follower => follower.Fetcher != this;
     }
 
     /// <summary>Bytes of records that came from the leader.</summary>
@@ -162,7 +164,7 @@ public sealed partial class ReplicaFetcher : IAsyncDisposable
     private async Task RunAsync()
     {
         var mayAppend = true;
-        for (var woken = _signal.Listen(); !IsStopping(); woken = _signal.Listen())
+        for (_signal.Listen(); !IsStopping(); _signal.Listen())
         {
 #pragma warning disable CA1031 // Whatever goes wrong with one fetch, the partitions need the next one.
             try
@@ -191,7 +193,7 @@ public sealed partial class ReplicaFetcher : IAsyncDisposable
             }
             else if (!IsStopping())
             {
-                mayAppend = await woken.ConfigureAwait(false);
+                mayAppend = await _signal.WaitAsync().ConfigureAwait(false);
             }
         }
 
@@ -263,7 +265,7 @@ public sealed partial class ReplicaFetcher : IAsyncDisposable
         var nowMs = _context.NowMs;
         _session.Begin(_request);
         WakeChanged(nowMs);
-        _followers.RemoveAll(follower => follower.Fetcher != this);
+        _followers.RemoveAll(_hasLeft);
         _window.IsThrottled = _followers.Exists(static follower => follower.IsThrottled);
         _writer.ReleaseFinished();
         _retryAtMs = long.MaxValue;
@@ -340,7 +342,8 @@ public sealed partial class ReplicaFetcher : IAsyncDisposable
         }
 
         var bytesMax = follower.IsThrottled ? ReplicationConfig.ThrottledFetchBytesMax : int.MaxValue;
-        _session.Add(_request, follower, ask, Math.Min(bytesMax, options.FetchPartitionBytesMax));
+        _session.Add(
+            _request, follower, ask with { Asker = this }, Math.Min(bytesMax, options.FetchPartitionBytesMax));
         return follower is FollowerReplica && _lane == FetchLane.Tail && lane == _lane
             && ask.DurableOffset < 0 && retryAtMs == long.MaxValue && !follower.IsThrottled;
     }

@@ -82,14 +82,18 @@ public sealed partial class ReplicaRegistry
     /// </summary>
     /// <param name="topic">Name of the topic.</param>
     /// <param name="partition">Index of the partition.</param>
-    public Partition? Find(string topic, int partition) =>
-        _byName.TryGetValue(topic, out var found) ? found.Find(partition)?.Leading : null;
+    public Partition? Find(string topic, int partition) => FindLed(topic).Find(partition);
 
     /// <summary>The same, by the topic's id.</summary>
     /// <param name="topicId">Id of the topic.</param>
     /// <param name="partition">Index of the partition.</param>
-    public Partition? Find(Guid topicId, int partition) =>
-        _byId.TryGetValue(topicId, out var found) ? found.Find(partition)?.Leading : null;
+    public Partition? Find(Guid topicId, int partition) => FindLed(topicId).Find(partition);
+
+    /// <summary>What this broker leads of a topic.</summary>
+    public LedPartitions FindLed(string topic) => new(_byName.TryGetValue(topic, out var found) ? found : null);
+
+    /// <summary>The same, by the topic's id.</summary>
+    public LedPartitions FindLed(Guid topicId) => new(_byId.TryGetValue(topicId, out var found) ? found : null);
 
     /// <summary>The partition as consumers may read it, from this broker as its leader or as a follower (KIP-392).</summary>
     /// <param name="topic">Name of the topic.</param>

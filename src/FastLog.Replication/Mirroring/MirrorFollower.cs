@@ -102,8 +102,7 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
     public bool TryWaitForDurable(IOffsetWaiter waiter, long endOffset) =>
         Partition.TryWaitForDurable(waiter, endOffset);
 
-    public AnswerCost CostOf(FetchResponse.PartitionData data) =>
-        data.Records.SizeInBytes > 0 ? AnswerCost.Write : AnswerCost.Memory;
+    public AnswerCost CostOf(FetchResponse.PartitionData data) => AnswerCost.Append;
 
     public FollowerStep? TryAnswerInMemory(
         in FetchAsk asked, FetchResponse.PartitionData data, out BatchAdmission? admission)
@@ -196,7 +195,8 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
 
     private FollowerStep Take(in FetchAsk asked, FetchResponse.PartitionData data)
     {
-        if (!IsCurrent || asked.Offset != OffsetToAsk)
+        // The lane that the partition has left cannot vouch for the source that the new lane reaches.
+        if (!IsCurrent || asked.Asker != _fetcher || asked.Offset != OffsetToAsk)
         {
             return FollowerStep.None;
         }

@@ -204,17 +204,15 @@ public sealed partial class AppendQueue(Partition partition) : IDiskWork
     private bool TryDecideNow(LeaderAppend append, out AppendOutcome outcome)
     {
         var (log, records) = (partition.Log, append.Records);
-        outcome = default;
         if (!IsEmpty)
         {
             // Here, so that the checksums of several producers are still computed side by side.
-            append.Admission = log.Admit(records, append.Origin, append.Guard);
+            (append.Admission, outcome) = (log.Admit(records, append.Origin, append.Guard), default);
             return false;
         }
 
-        if (FindRefusal(append) is { } refusal)
+        if (IsRefused(append, out outcome))
         {
-            outcome = refusal;
             return true;
         }
 
@@ -229,15 +227,15 @@ public sealed partial class AppendQueue(Partition partition) : IDiskWork
         return false;
     }
 
-    private AppendOutcome? FindRefusal(LeaderAppend append) =>
-        append.FindRefusal() ?? partition.FindRefusal(append.Origin, append.IsAcksAll);
+    private bool IsRefused(LeaderAppend append, out AppendOutcome refusal) =>
+        append.IsRefused(out refusal) || partition.Refuses(append.Origin, append.IsAcksAll, out refusal);
 
     private AppendOutcome Write(LeaderAppend append)
     {
         try
         {
             var records = append.Turn?.Repacked ?? append.Records;
-            return FindRefusal(append) ?? partition.OutcomeOf(
+            return IsRefused(append, out var refusal) ? refusal : partition.OutcomeOf(
                 partition.Log.Append(records, append.Admission, append.Origin, partition.LeaderEpoch));
         }
         catch (Exception exception) when (partition.TryReportWaiterFault(exception))

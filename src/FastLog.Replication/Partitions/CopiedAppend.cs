@@ -10,8 +10,11 @@ internal sealed class CopiedAppend(Action<AppendOutcome> onDone, Func<ErrorCode>
 {
     private byte[] _copy = [];
 
-    public override AppendOutcome? FindRefusal() =>
-        check?.Invoke() is { } error and not ErrorCode.None ? new AppendOutcome(error) : null;
+    public override bool IsRefused(out AppendOutcome refusal)
+    {
+        refusal = new(check?.Invoke() ?? ErrorCode.None);
+        return refusal.Error != ErrorCode.None;
+    }
 
     public override void OnQueued()
     {

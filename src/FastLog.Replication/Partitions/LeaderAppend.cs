@@ -34,7 +34,7 @@ public abstract class LeaderAppend
     internal LargeTurn? Turn { get; set; }
 
     /// <summary>The writer's own check, when all earlier batches are decided. It may be asked twice.</summary>
-    public virtual AppendOutcome? FindRefusal() => null;
+    public abstract bool IsRefused(out AppendOutcome refusal);
 
     /// <summary>The batch has to wait, so its records must stay valid until <see cref="OnReleased"/>.</summary>
     public abstract void OnQueued();

@@ -20,8 +20,8 @@ internal sealed class LeaderReplication : ILogListener, IIsrProposer
     private readonly Partition _partition;
     private readonly ReplicationContext _context;
     private readonly LeaderState _state;
-    private readonly OffsetWaiters _endWaiters;
-    private OffsetWaiters? _startWaiters;
+    private OffsetWaiters _endWaiters;
+    private OffsetWaiters _startWaiters;
     private long _acknowledgedEnd = -1;
     private volatile int _readyHandoverEpoch = -1;
     private bool _isLookPlanned;
@@ -35,7 +35,7 @@ internal sealed class LeaderReplication : ILogListener, IIsrProposer
     {
         _partition = partition;
         _context = context;
-        _endWaiters = new OffsetWaiters(partition);
+        (_endWaiters, _startWaiters) = (new(partition), new(partition));
         var log = partition.Log;
         _state = new LeaderState(
             context.NodeId,
@@ -163,28 +163,27 @@ internal sealed class LeaderReplication : ILogListener, IIsrProposer
     /// <see cref="Partition.TryWaitForLowWatermark"/>.</summary>
     public bool TryWaitForLowWatermark(IOffsetWaiter waiter, long offset)
     {
-        // Made at the first need: from then on every fetch of a follower moves it.
-        var waiters = Volatile.Read(ref _startWaiters)
-            ?? Interlocked.CompareExchange(ref _startWaiters, new OffsetWaiters(_partition), null)
-            ?? _startWaiters!;
         if (_partition.Failure is not ErrorCode.None and var failure)
         {
-            waiters.Fail(failure);
+            _startWaiters.Fail(failure);
         }
 
         // Followers that have all records would otherwise hear of the new start only with a sweep of their sessions.
         _endWaiters.Dismiss(static _ => true, ErrorCode.OffsetOutOfRange);
-        waiters.Advance(LowWatermark);
-        return waiters.TryAdd(waiter, offset);
+        // The first wait makes every fetch of a follower move that offset, so only then is it sure to be up to date.
+        _startWaiters.Advance(LowWatermark);
+        var waits = _startWaiters.TryAdd(waiter, offset);
+        AdvanceStartWaiters();
+        return waits;
     }
 
     public int RemoveWaiter(IOffsetWaiter waiter) =>
-        _endWaiters.Remove(waiter) + (Volatile.Read(ref _startWaiters)?.Remove(waiter) ?? 0);
+        _endWaiters.Remove(waiter) + _startWaiters.Remove(waiter);
 
     public void Fail(ErrorCode reason)
     {
         _endWaiters.Fail(reason);
-        Volatile.Read(ref _startWaiters)?.Fail(reason);
+        _startWaiters.Fail(reason);
     }
 
     /// <summary>How much of the log counts as on a follower's disk; -1 when that is not known.</summary>
@@ -221,7 +220,7 @@ internal sealed class LeaderReplication : ILogListener, IIsrProposer
         }
 
         CarryOut(news, change);
-        Volatile.Read(ref _startWaiters)?.Advance(LowWatermark);
+        AdvanceStartWaiters();
         return error;
     }
 
@@ -258,7 +257,7 @@ internal sealed class LeaderReplication : ILogListener, IIsrProposer
         CarryOut(news, change);
 
         // A follower that has gone is not waited for.
-        Volatile.Read(ref _startWaiters)?.Advance(LowWatermark);
+        AdvanceStartWaiters();
     }
 
     public int EpochOf(long offset) => _partition.Log.EpochOf(offset);
@@ -325,7 +324,6 @@ internal sealed class LeaderReplication : ILogListener, IIsrProposer
 
     public void OnDurableEndAdvanced(PartitionLog log, long durableEndOffset)
     {
-        _partition.AdvanceOwnDiskWaiters(durableEndOffset);
         IsrChange? change;
         News news;
         lock (_lock)
@@ -363,6 +361,14 @@ internal sealed class LeaderReplication : ILogListener, IIsrProposer
         }
 
         return nowMs;
+    }
+
+    private void AdvanceStartWaiters()
+    {
+        if (_startWaiters.WasUsed)
+        {
+            _startWaiters.Advance(LowWatermark);
+        }
     }
 
     private IsrChange? TryGoOn() => _state.Isr.Former.Length == 0 || _partition.Failure != ErrorCode.None

@@ -5,9 +5,9 @@ namespace FastLog.Replication.Partitions;
 /// <summary>
 /// Waiters in order of the offset they wait for; those of one offset in order of arrival. A ring that grows and is
 /// kept, so that a steady load allocates nothing. Offsets come nearly sorted (appends are), which makes the insertion
-/// from the tail end cheap. Not thread-safe: <see cref="OffsetWaiters"/> locks.
+/// from the tail end cheap. Not thread-safe: <see cref="WaiterLine"/> locks.
 /// </summary>
-internal sealed class OffsetWaiterRing
+internal struct OffsetWaiterRing()
 {
     private const int InitialCapacity = 4;
 
@@ -15,10 +15,10 @@ internal sealed class OffsetWaiterRing
     private int _head;
     private int _count;
 
-    public int Count => _count;
+    public readonly int Count => _count;
 
     /// <summary>The lowest offset waited for; only when there are waiters.</summary>
-    public long FirstEndOffset
+    public readonly long FirstEndOffset
     {
         get
         {
@@ -100,7 +100,7 @@ internal sealed class OffsetWaiterRing
         return taken;
     }
 
-    private ref Entry At(int place) => ref _entries[(_head + place) & (_entries.Length - 1)];
+    private readonly ref Entry At(int place) => ref _entries[(_head + place) & (_entries.Length - 1)];
 
     private void Grow()
     {

@@ -1,217 +1,65 @@
 using FastLog.Protocol;
-using FastLog.Records;
 
 namespace FastLog.Replication.Partitions;
 
 /// <summary>
-/// Those who wait for one advancing offset of a partition (its durable end, or its high watermark).
-/// <para>
-/// No wake-up is lost: a waiter announces itself before it compares the offset, and the offset moves before anybody
-/// looks for waiters. So an offset that nobody waits for, as most are, moves without the lock.
-/// No waiter is called twice: it leaves the ring, under the lock, before it is called. The calls happen outside of
-/// the lock and one at a time: whoever finds a calling thread at work only leaves the new offset for it, so waiters
-/// are called in order of their offsets.
-/// </para>
+/// One advancing offset of a partition, such as its high watermark, and those who wait for it. It lies within its
+/// owner, in a field that must not be read-only. So an offset that nobody has ever waited for, as most are, moves
+/// without a look at another object. <see cref="WaiterLine"/> has the rules for waiters.
 /// </summary>
-internal sealed class OffsetWaiters(Partition partition)
+internal struct OffsetWaiters(Partition partition)
 {
-    private readonly Lock _lock = new();
-    private readonly OffsetWaiterRing _ring = new();
-
     private long _reached = -1;
-
-    // Whether a waiter may be registered, or is being called. It changes only under the lock.
-    private bool _isInUse;
-    private ErrorCode _failure = ErrorCode.None;
-
-    // Set while a thread is calling waiters; the fields tell RemoveWaiter whom it would have to wait for.
-    private bool _isCalling;
-    private int _callingThreadId;
-    private IOffsetWaiter? _called;
-    private long _callsStarted;
+    private volatile WaiterLine? _line;
 
     /// <summary>How many are waiting.</summary>
-    public int Count
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return _ring.Count;
-            }
-        }
-    }
+    public readonly int Count => _line?.Count ?? 0;
 
-    /// <summary>
-    /// False if the offset is reached already. Else the waiter will be called once; if the partition has failed, at
-    /// once and by this very thread.
-    /// </summary>
-    public bool TryAdd(IOffsetWaiter waiter, long endOffset)
-    {
-        ErrorCode failure;
-        lock (_lock)
-        {
-            Interlocked.Exchange(ref _isInUse, true);
-            if (Volatile.Read(ref _reached) >= endOffset)
-            {
-                return false;
-            }
-            failure = _failure;
-            if (failure == ErrorCode.None)
-            {
-                _ring.Add(waiter, endOffset);
-                return true;
-            }
-        }
-        waiter.OnPartitionFailed(partition, failure);
-        return true;
-    }
+    /// <summary>Whether anybody has ever waited here.</summary>
+    public readonly bool WasUsed => _line is not null;
 
-    /// <summary>Takes the waiter out; when this returns it will not be called any more, or has been called.</summary>
-    /// <returns>How many registrations of it were taken out, that is how many calls will not come.</returns>
-    public int Remove(IOffsetWaiter waiter)
-    {
-        if (!Volatile.Read(ref _isInUse))
-        {
-            return 0;
-        }
+    private WaiterLine Line => _line ?? Interlocked.CompareExchange(ref _line, new(partition), null) ?? _line;
 
-        int removed;
-        long call;
-        lock (_lock)
-        {
-            removed = _ring.Remove(waiter);
-            NoteUse();
-            if (!ReferenceEquals(_called, waiter) || _callingThreadId == Environment.CurrentManagedThreadId)
-            {
-                return removed;
-            }
-            call = _callsStarted;
-        }
-        WaitForCall(waiter, call);
-        return removed;
-    }
+    /// <inheritdoc cref="WaiterLine.TryAdd"/>
+    public bool TryAdd(IOffsetWaiter waiter, long endOffset) => Line.TryAdd(waiter, endOffset, ref _reached);
 
-    /// <summary>The offset has moved: calls everyone who waited for it or for less.</summary>
+    /// <inheritdoc cref="WaiterLine.Remove"/>
+    public readonly int Remove(IOffsetWaiter waiter) => _line?.Remove(waiter) ?? 0;
+
+    /// <summary>The offset has moved: calls everyone who waited for it or for less. If another thread is calling
+    /// waiters, it makes these calls too.</summary>
     public void Advance(long reached)
     {
-        for (var known = Volatile.Read(ref _reached); known < reached; known = Volatile.Read(ref _reached))
-        {
-            Interlocked.CompareExchange(ref _reached, reached, known);
-        }
-
-        if (Volatile.Read(ref _isInUse))
-        {
-            Tell(ErrorCode.None);
-        }
+        Raise(ref _reached, reached);
+        _line?.CallReached(ref _reached);
     }
 
-    /// <summary>Tells all, and all who come later, that the offset will not be reached.</summary>
-    public void Fail(ErrorCode error)
+    /// <summary>The same, but it returns only when the calls are made.</summary>
+    public void AdvanceInTurn(long reached)
     {
-        Invariant.Check(error != ErrorCode.None, "a failure has an error code");
-        Tell(error);
-    }
-
-    /// <summary>
-    /// Tells some of those who wait now that they are not to wait on; the others and later ones do. Only for waiters
-    /// that count their calls: <see cref="Remove"/> does not wait for these.
-    /// </summary>
-    public void Dismiss(Func<IOffsetWaiter, bool> isConcerned, ErrorCode error)
-    {
-        List<IOffsetWaiter> dismissed;
-        lock (_lock)
+        Raise(ref _reached, reached);
+        if (_line is { } line)
         {
-            dismissed = _ring.TakeAll(isConcerned);
-        }
-
-        foreach (var waiter in dismissed)
-        {
-            Call(waiter, isReached: false, error);
-        }
-    }
-
-    private void Tell(ErrorCode failure)
-    {
-        lock (_lock)
-        {
-            _failure = failure == ErrorCode.None ? _failure : failure;
-            if (_isCalling || !HasDue())
+            lock (line)
             {
-                NoteUse();
-                return;
-            }
-            _isCalling = true;
-            _callingThreadId = Environment.CurrentManagedThreadId;
-        }
-        CallDue();
-    }
-
-    private void NoteUse() => Volatile.Write(ref _isInUse, _isCalling || _ring.Count > 0);
-
-    private bool HasDue() => _ring.Count > 0 && (_failure != ErrorCode.None || _ring.FirstEndOffset <= _reached);
-
-    private void CallDue()
-    {
-        while (true)
-        {
-            IOffsetWaiter waiter;
-            bool isReached;
-            ErrorCode failure;
-            lock (_lock)
-            {
-                if (!HasDue())
-                {
-                    _called = null;
-                    _callingThreadId = 0;
-                    _isCalling = false;
-                    NoteUse();
-                    return;
-                }
-                isReached = _ring.FirstEndOffset <= _reached;
-                waiter = _ring.TakeFirst();
-                failure = _failure;
-                _called = waiter;
-                _callsStarted++;
-            }
-            Call(waiter, isReached, failure);
-        }
-    }
-
-    private void Call(IOffsetWaiter waiter, bool isReached, ErrorCode failure)
-    {
-        try
-        {
-            // What was reached before the partition failed is on disk: that waiter has its success.
-            if (isReached)
-            {
-                waiter.OnOffsetReached(partition);
-            }
-            else
-            {
-                waiter.OnPartitionFailed(partition, failure);
+                line.CallReached(ref _reached);
             }
         }
-        catch (Exception exception) when (partition.TryReportWaiterFault(exception))
-        {
-            // One request's fault must not keep the others of the partition waiting for ever.
-        }
     }
 
-    private void WaitForCall(IOffsetWaiter waiter, long call)
+    /// <inheritdoc cref="WaiterLine.Fail"/>
+    public void Fail(ErrorCode error) => Line.Fail(error, ref _reached);
+
+    /// <inheritdoc cref="WaiterLine.Dismiss"/>
+    public readonly void Dismiss(Func<IOffsetWaiter, bool> isConcerned, ErrorCode error) =>
+        _line?.Dismiss(isConcerned, error);
+
+    /// <summary>Moves an offset forward, and never back, whatever other threads do.</summary>
+    public static void Raise(ref long offset, long reached)
     {
-        // Calls are short by contract, so waiting for one under way is a spin, not a blocked thread.
-        var spin = new SpinWait();
-        while (true)
+        for (var known = Volatile.Read(ref offset); known < reached; known = Volatile.Read(ref offset))
         {
-            lock (_lock)
-            {
-                if (_callsStarted != call || !ReferenceEquals(_called, waiter))
-                {
-                    return;
-                }
-            }
-            spin.SpinOnce();
+            Interlocked.CompareExchange(ref offset, reached, known);
         }
     }
 }

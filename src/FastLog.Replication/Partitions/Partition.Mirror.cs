@@ -24,8 +24,9 @@ public sealed partial class Partition : IMirrorTarget
 
     ErrorCode IMirrorTarget.AppendCopied(in ReadOnlySequence<byte> records, out AppendResult appended)
     {
-        var outcome = FindRefusal(AppendOrigin.Mirror, isAcksAll: true)
-            ?? OutcomeOf(Log.Append(records, AppendOrigin.Mirror, LeaderEpoch));
+        var outcome = Refuses(AppendOrigin.Mirror, isAcksAll: true, out var refusal)
+            ? refusal
+            : OutcomeOf(Log.Append(records, AppendOrigin.Mirror, LeaderEpoch));
         appended = outcome.Appended;
         return CountOwn(outcome, records.Length).Error;
     }
@@ -35,8 +36,9 @@ public sealed partial class Partition : IMirrorTarget
     Task IMirrorTarget.RaiseStartAsync(long offset) => RaiseStartAsync(offset);
 
     // During the switch a producer is told to try again.
-    private ErrorCode CheckWriter(AppendOrigin origin, ref AppendResult refusal)
+    private ErrorCode CheckWriter(AppendOrigin origin, out string? reason)
     {
+        reason = null;
         if (IsMirrored == (origin == AppendOrigin.Mirror))
         {
             return ErrorCode.None;
@@ -47,12 +49,8 @@ public sealed partial class Partition : IMirrorTarget
             return ErrorCode.NotLeaderOrFollower;
         }
 
-        refusal = new()
-        {
-            Message =
-                "The topic is a read-only mirror of another cluster. Produce to the source cluster, or make this topic "
-                + "writable with 'fastlog mirror promote'.",
-        };
+        reason = "The topic is a read-only mirror of another cluster. Produce to the source cluster, or make this "
+            + "topic writable with 'fastlog mirror promote'.";
         return ErrorCode.PolicyViolation;
     }
 }

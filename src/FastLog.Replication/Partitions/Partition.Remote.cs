@@ -26,7 +26,7 @@ public sealed partial class Partition : IUploadSource
     /// <returns>False if one has already: nothing was registered and nobody will be called.</returns>
     public bool TryWaitForDownload(IOffsetWaiter w, long download)
     {
-        var waiters = Downloads.Waiters;
+        ref var waiters = ref Downloads.Waiters;
         if (Failure is not ErrorCode.None and var failure)
         {
             waiters.Fail(failure);
@@ -208,7 +208,9 @@ public sealed partial class Partition : IUploadSource
     {
         private long _count;
 
-        public OffsetWaiters Waiters { get; } = new(partition);
+        private OffsetWaiters _waiters = new(partition);
+
+        public ref OffsetWaiters Waiters => ref _waiters;
 
         public long Next => Volatile.Read(ref _count) + 1;
 

@@ -52,7 +52,7 @@ public sealed partial class Partition
     {
         // A busy coordinator allocates nothing here.
         if (Appends.IsEmpty
-            && FindRefusal(AppendOrigin.Coordinator, isAcksAll: true) is null
+            && !Refuses(AppendOrigin.Coordinator, isAcksAll: true, out _)
             && Log.TryAppendToMemory(new(batch), AppendOrigin.Coordinator, LeaderEpoch, guard, out _, out var appended))
         {
             return new(CountOwn(OutcomeOf(appended), CountedBytesOf(batch)));
@@ -94,17 +94,19 @@ public sealed partial class Partition
     internal ErrorCode WhyUnwanted(AppendOrigin origin, bool isAcksAll) =>
         origin == AppendOrigin.Client && TurnsAway(isAcksAll) ? ErrorCode.NotLeaderOrFollower : Failure;
 
-    /// <summary>The leader's checks right before an append; null when it may go ahead.</summary>
-    internal AppendOutcome? FindRefusal(AppendOrigin origin, bool isAcksAll)
+    /// <summary>The leader's checks right before an append.</summary>
+    internal bool Refuses(AppendOrigin origin, bool isAcksAll, out AppendOutcome refusal)
     {
         Invariant.Check(origin != AppendOrigin.Replication, "what a leader appends is fenced by its epoch");
-        AppendResult reason = default;
+        string? reason = null;
         var error = WhyUnwanted(origin, isAcksAll);
-        error = error == ErrorCode.None ? CheckWriter(origin, ref reason) : error;
-        return error != ErrorCode.None ? new AppendOutcome(error, reason)
-            : Replica.TryHoldWrite() ? new AppendOutcome(ErrorCode.NotLeaderOrFollower)
-            : isAcksAll && !HasEnoughInSyncReplicas ? new AppendOutcome(ErrorCode.NotEnoughReplicas)
-            : null;
+        error = error == ErrorCode.None ? CheckWriter(origin, out reason) : error;
+        error = error != ErrorCode.None ? error
+            : Replica.TryHoldWrite() ? ErrorCode.NotLeaderOrFollower
+            : isAcksAll && !HasEnoughInSyncReplicas ? ErrorCode.NotEnoughReplicas
+            : ErrorCode.None;
+        refusal = error == ErrorCode.None ? default : new(error, new() { Message = reason });
+        return error != ErrorCode.None;
     }
 
     /// <summary>A log that was closed with its topic says only that it is closed; the partition knows why.</summary>

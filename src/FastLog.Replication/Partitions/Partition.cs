@@ -20,12 +20,11 @@ namespace FastLog.Replication.Partitions;
 /// </remarks>
 public sealed partial class Partition : ILogListener
 {
-    private readonly OffsetWaiters _ownDiskWaiters;
-    private readonly OffsetWaiters _durableWaiters;
-    private readonly OffsetWaiters _highWatermarkWaiters;
-    private readonly OffsetWaiters _lastStableWaiters;
-    private readonly OffsetWaiters _watchers;
     private readonly ILogger _logger;
+    private OffsetWaiters _durableWaiters;
+    private OffsetWaiters _highWatermarkWaiters;
+    private OffsetWaiters _lastStableWaiters;
+    private OffsetWaiters _watchers;
 
     private int _leaderEpoch;
     private long _highWatermark;
@@ -58,11 +57,10 @@ public sealed partial class Partition : ILogListener
 
     private Partition(Replica replica, int leaderEpoch, ILogger logger)
     {
-        Replica = replica;
+        (Replica, Log) = (replica, replica.Log);
         _leaderEpoch = leaderEpoch;
         _logger = logger;
         _inSyncReplicasCount = replica.Image.Isr.Length;
-        _ownDiskWaiters = new OffsetWaiters(this);
         _durableWaiters = new OffsetWaiters(this);
         _highWatermarkWaiters = new OffsetWaiters(this);
         _lastStableWaiters = new OffsetWaiters(this);
@@ -92,7 +90,7 @@ public sealed partial class Partition : ILogListener
     }
 
     /// <summary>How many replicas there are.</summary>
-    public int ReplicasCount => Replica.Image.Replicas.Length;
+    public int ReplicasCount => Replica.ReplicasCount;
 
     /// <summary>Records below this offset are on the disk of every in-sync replica; consumers read up to it.</summary>
     public long HighWatermark => Volatile.Read(ref _highWatermark);
@@ -120,13 +118,12 @@ public sealed partial class Partition : ILogListener
     public long LowWatermark => Followers?.LowWatermark ?? LogStartOffset;
 
     /// <summary>Whether acks=all may be answered: as many replicas in sync as min.insync.replicas asks for.</summary>
-    public bool HasEnoughInSyncReplicas =>
-        InSyncReplicasCount >= Replica.Image.InSyncCountMin(Settings.InsyncReplicasMin);
+    public bool HasEnoughInSyncReplicas => InSyncReplicasCount >= Replica.InSyncCountMin;
 
     /// <summary>None while the partition can be written to and read; else the error that answers everything.</summary>
     public ErrorCode Failure => (ErrorCode)(short)Volatile.Read(ref _failure);
 
-    public PartitionLog Log => Replica.Log;
+    public PartitionLog Log { get; }
 
     /// <summary>The threads that may wait for the partition's disk.</summary>
     public DiskExecutor Disk => Log.Disk;
@@ -265,13 +262,6 @@ public sealed partial class Partition : ILogListener
     /// lets it say so; false if it is already.</summary>
     internal bool TryWaitForDurable(IOffsetWaiter w, long endOffset) => _durableWaiters.TryAdd(w, endOffset);
 
-    /// <summary>Waits until all below an offset is on the leader's disk, whatever its followers and its lease do;
-    /// false if it is already. The waiter cannot be removed.</summary>
-    public bool TryWaitForOwnDisk(IOffsetWaiter w, long endOffset) => _ownDiskWaiters.TryAdd(w, endOffset);
-
-    /// <summary>The leader's log has a new durable end.</summary>
-    internal void AdvanceOwnDiskWaiters(long durableEnd) => _ownDiskWaiters.Advance(durableEnd);
-
     /// <summary>Waits until the high watermark has reached an offset; false if it has already.</summary>
     public bool TryWaitForHighWatermark(IOffsetWaiter w, long offset) => _highWatermarkWaiters.TryAdd(w, offset);
 
@@ -283,17 +273,14 @@ public sealed partial class Partition : ILogListener
     {
         if (highWatermark > HighWatermark)
         {
-            // Without the lock a second thread would leave the calls to the first, and go on before they are made.
-            lock (_watchers)
-            {
-                _watchers.Advance(highWatermark);
-            }
+            // A second thread must not go on before the first has made its calls.
+            _watchers.AdvanceInTurn(highWatermark);
         }
 
         // News may come out of order; the offsets move before those who wait for them are called.
-        Raise(ref _highWatermark, highWatermark);
+        OffsetWaiters.Raise(ref _highWatermark, highWatermark);
         var lastStable = Log.LastStableOffset(HighWatermark);
-        Raise(ref _lastStableOffset, lastStable);
+        OffsetWaiters.Raise(ref _lastStableOffset, lastStable);
         _highWatermarkWaiters.Advance(highWatermark);
         _lastStableWaiters.Advance(lastStable);
     }
@@ -304,7 +291,6 @@ public sealed partial class Partition : ILogListener
         var first = Interlocked.CompareExchange(ref _failure, (short)error, (short)ErrorCode.None);
         var reason = first == (short)ErrorCode.None ? error : (ErrorCode)(short)first;
         _watchers.Fail(reason);
-        _ownDiskWaiters.Fail(reason);
         _durableWaiters.Fail(reason);
         _highWatermarkWaiters.Fail(reason);
         _lastStableWaiters.Fail(reason);
@@ -349,22 +335,7 @@ public sealed partial class Partition : ILogListener
 
     private void AdvanceDurableEnd(long durableEnd)
     {
-        AdvanceOwnDiskWaiters(durableEnd);
         AdvanceHighWatermark(durableEnd);
         AdvanceDurableWaiters(durableEnd);
-    }
-
-    private static void Raise(ref long offset, long reached)
-    {
-        var known = Volatile.Read(ref offset);
-        while (reached > known)
-        {
-            var seen = Interlocked.CompareExchange(ref offset, reached, known);
-            if (seen == known)
-            {
-                return;
-            }
-            known = seen;
-        }
     }
 }

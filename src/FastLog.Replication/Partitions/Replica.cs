@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using FastLog.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Records;
@@ -17,6 +18,10 @@ public sealed partial class Replica
     private volatile TopicMirror? _mirror;
     private long _storedHighWatermark;
     private long _promisedEnd;
+
+    // Every append asks for these two, which the image would have to look up in its lists.
+    private volatile int _replicasCount;
+    private volatile int _inSyncCountCeiling;
     private Partition? _leading;
     private IFollowerRole? _following;
 
@@ -38,7 +43,7 @@ public sealed partial class Replica
         TopicId = topicId;
         Index = index;
         Log = log;
-        _image = image;
+        SetImage(image);
         _settings = settings;
         _lastHighWatermark = _storedHighWatermark = highWatermark;
         _promisedEnd = Math.Max(highWatermark, promisedEnd);
@@ -56,6 +61,12 @@ public sealed partial class Replica
 
     /// <summary>What the metadata says of the partition: leader, epoch, replicas.</summary>
     public PartitionImage Image => Volatile.Read(ref _image);
+
+    /// <summary>How many replicas the partition has.</summary>
+    public int ReplicasCount => _replicasCount;
+
+    /// <summary>How many of them must be in sync: see <see cref="PartitionImage.InSyncCountMin"/>.</summary>
+    public int InSyncCountMin => Math.Min(Settings.InsyncReplicasMin, _inSyncCountCeiling);
 
     /// <summary>The topic's configuration as it is now.</summary>
     public TopicSettings Settings => Volatile.Read(ref _settings);
@@ -128,7 +139,7 @@ public sealed partial class Replica
             UnrecordedCut = null;
         }
 
-        Volatile.Write(ref _image, image);
+        SetImage(image);
     }
 
     /// <summary>The topic is configured anew.</summary>
@@ -169,5 +180,12 @@ public sealed partial class Replica
         Volatile.Write(ref _lastHighWatermark, Serving?.HighWatermark ?? _lastHighWatermark);
         Volatile.Write(ref _leading, null);
         Volatile.Write(ref _following, null);
+    }
+
+    [MemberNotNull(nameof(_image))]
+    private void SetImage(PartitionImage image)
+    {
+        (_replicasCount, _inSyncCountCeiling) = (image.Replicas.Length, image.InSyncCountMin(int.MaxValue));
+        Volatile.Write(ref _image, image);
     }
 }

@@ -95,6 +95,12 @@ internal sealed class FetchWindow(int fetchesMax = FetchWindow.FetchesMax)
             return Never;
         }
 
+        // A sync is to be told at once, and a fetch that is about to be due tells it without a second message.
+        if (_hasSynced)
+        {
+            return now;
+        }
+
         // Fetches that left together would come back together, and leave the leader without one for a round trip.
         var gap = _roundTrip / wantedCount;
         return _sentAt + (isMixed && gap < TinySync ? TinySync : gap);
@@ -112,8 +118,8 @@ internal sealed class FetchWindow(int fetchesMax = FetchWindow.FetchesMax)
     public void OnRecords(int bytes, TimeSpan now) =>
         (bytes < TinyBytes ? ref _tinyUntil : ref _largerUntil) = now + Lately;
 
-    /// <summary>A fetch has left.</summary>
-    public void OnFetch(TimeSpan now) => (PendingCount, _sentAt) = (PendingCount + 1, now);
+    /// <summary>A fetch has left, and has told all that was synced.</summary>
+    public void OnFetch(TimeSpan now) => (PendingCount, _sentAt, _hasSynced) = (PendingCount + 1, now, false);
 
     /// <summary>The oldest fetch has its answer, which is in the logs.</summary>
     /// <param name="roundTrip">How long that took without its wait at the leader; null if the leader does not stream.

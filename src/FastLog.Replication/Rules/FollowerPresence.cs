@@ -2,7 +2,7 @@ namespace FastLog.Replication;
 
 /// <summary>When a follower's request arrived, and when it is answered at the latest. Times are those of the
 /// leader's state.</summary>
-public sealed record FollowerRequest(long AtMs, long DueMs)
+public readonly record struct FollowerRequest(long AtMs, long DueMs)
 {
     /// <summary>With a fetch's default wait, this is still less than it takes to replace a silent leader.</summary>
     internal const int LateMsMax = 300;
@@ -23,21 +23,29 @@ public sealed record FollowerRequest(long AtMs, long DueMs)
 /// so nobody has to tell each of them that the follower is alive.</summary>
 public sealed class SessionRequests
 {
-    private volatile FollowerRequest _newest = FollowerRequest.None;
+    private long _atMs = FollowerRequest.None.AtMs;
+    private long _dueMs = FollowerRequest.None.DueMs;
 
     /// <summary>To be set only after the partitions that the request changes were told. If it is late, that is all of
     /// them.</summary>
     public FollowerRequest Newest
     {
-        get => _newest;
-        set => _newest = value;
+        // In these orders, a reader may get the due time of a request before its arrival, and never the other way round.
+        get => new(Volatile.Read(ref _atMs), Volatile.Read(ref _dueMs));
+        set
+        {
+            Volatile.Write(ref _dueMs, value.DueMs);
+            Volatile.Write(ref _atMs, value.AtMs);
+        }
     }
 }
 
 /// <summary>One partition's part in the requests of a session. Any thread may read it.</summary>
 public sealed class FollowerPresence(SessionRequests requests)
 {
-    private volatile FollowerRequest? _last = FollowerRequest.None;
+    // What has counted last, while the session's requests do not.
+    private readonly SessionRequests _last = new();
+    private volatile bool _hasEnded = true;
 
     /// <summary>The newest request that has counted for the partition.</summary>
     public FollowerRequest Newest
@@ -46,13 +54,20 @@ public sealed class FollowerPresence(SessionRequests requests)
         {
             // In this order, a request that comes after the end is never seen.
             var ofSession = requests.Newest;
-            return _last ?? ofSession;
+            return _hasEnded ? _last.Newest : ofSession;
         }
     }
 
     /// <summary>The leader has taken the partition's fetch, and the session's further requests repeat it.</summary>
-    public void Begin() => _last = null;
+    public void Begin() => _hasEnded = false;
 
     /// <summary>The follower no longer fetches the partition in this session, or the leader refuses that.</summary>
-    public void End() => _last ??= requests.Newest;
+    public void End()
+    {
+        if (!_hasEnded)
+        {
+            _last.Newest = requests.Newest;
+            _hasEnded = true;
+        }
+    }
 }

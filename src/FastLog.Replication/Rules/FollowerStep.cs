@@ -13,6 +13,9 @@ namespace FastLog.Replication;
 public readonly record struct FetchAsk(
     int LeaderEpoch, long Offset, int LastEpoch, long LogStartOffset, long CleanedOffset = -1, long DurableOffset = -1)
 {
+    /// <summary>The fetcher that asks. After a change of lane, the answer of the old one may still come.</summary>
+    public object? Asker { get; init; }
+
     /// <summary>What an answer of a stream stands for. Records that came since the request may be unsynced.</summary>
     public FetchAsk From(long offset) => offset == Offset
         ? this

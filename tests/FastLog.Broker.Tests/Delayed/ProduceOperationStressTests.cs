@@ -1,4 +1,5 @@
 using FastLog.Broker.Delayed;
+using FastLog.Broker.Producers;
 using FastLog.Broker.Requests;
 using FastLog.Broker.Tests.Harness;
 using FastLog.Protocol;
@@ -50,7 +51,7 @@ public sealed class ProduceOperationStressTests
     {
         var acksAll = random.Next(2) == 0;
         var operation = operations.Rent();
-        operation.Begin(context, acks: (short)(acksAll ? -1 : 1));
+        operation.Begin(context, acks: (short)(acksAll ? -1 : 1), timeoutMs: random.Next(0, 12));
         var topic = operation.Response.Responses.Add();
         topic.Name = "t";
         for (var i = random.Next(1, 5); i > 0; i--)
@@ -64,7 +65,7 @@ public sealed class ProduceOperationStressTests
             partition.Await(operation.AddWait(partition, entry), entry.BaseOffset, acksAll);
         }
 
-        operation.Start(timeoutMs: random.Next(0, 12));
+        operation.End();
     }
 
     private static void Flush(TestPartition partition, ref bool isDone)

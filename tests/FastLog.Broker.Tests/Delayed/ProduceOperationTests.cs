@@ -1,4 +1,5 @@
 using FastLog.Broker.Delayed;
+using FastLog.Broker.Producers;
 using FastLog.Broker.Requests;
 using FastLog.Broker.Tests.Harness;
 using FastLog.Protocol;
@@ -181,7 +182,7 @@ public sealed class ProduceOperationTests : IDisposable
     private void Start(RequestContext context)
     {
         var operation = _operations.Rent();
-        operation.Begin(context, acks: (short)(_acksAll ? -1 : 1));
+        operation.Begin(context, acks: (short)(_acksAll ? -1 : 1), timeoutMs: 30_000);
         var topic = operation.Response.Responses.Add();
         topic.Name = "t";
         foreach (var (partition, endOffset) in _waits)
@@ -191,7 +192,7 @@ public sealed class ProduceOperationTests : IDisposable
             partition.Partition.Await(operation.AddWait(partition.Partition, entry), endOffset, _acksAll);
         }
 
-        operation.Start(timeoutMs: 30_000);
+        operation.End();
         Volatile.Write(ref _isStarted, true);
     }
 

@@ -1,20 +1,21 @@
+using FastLog.Broker.Delayed;
 using FastLog.Broker.Requests;
 using FastLog.Broker.Topics;
+using FastLog.Broker.Transactions;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Replication.Partitions;
-using FastLog.Storage;
 using Entry = FastLog.Protocol.Messages.ProduceResponse.PartitionProduceResponse;
 
-namespace FastLog.Broker.Delayed;
+namespace FastLog.Broker.Producers;
 
 /// <summary>
-/// A produce request whose records are in the logs and whose answer waits until they are durable (acks=1) or below
-/// the high watermark (acks=all). Its response is built while appending; a partition that fails only changes its own
-/// entry, and so does one whose other replicas are late. Records that are here are never called late for this broker's
-/// own disk: the client would send again what is stored.
+/// A produce from its first batch to its answer, which waits until the records are durable (acks=1) or below the high
+/// watermark (acks=all). Its response is built while appending; a partition that fails only changes its own entry, and
+/// so does one whose other replicas are late. Records that are here are never called late for this broker's own disk:
+/// the client would send again what is stored.
 /// </summary>
-internal sealed class ProduceOperation(
+internal sealed partial class ProduceOperation(
     OperationPool<ProduceOperation> pool, TimerWheel wheel, LeaderHints? hints = null)
     : DelayedOperation
 {
@@ -29,7 +30,7 @@ internal sealed class ProduceOperation(
     private readonly ProduceResponse _response = new();
     private List<PartitionWait> _waits = [];
     private int _waitCount;
-    private short _acks;
+    private int _timeoutMs;
 
     // Partitions count it down while others are still appended to; it is below 0 until Start adds how many there are.
     private int _pendingCount;
@@ -40,47 +41,18 @@ internal sealed class ProduceOperation(
     /// <summary>The response under construction; only the handler that rented the operation adds to it.</summary>
     public ProduceResponse Response => _response;
 
+    public ref readonly RequestContext Context => ref _context;
+
+    public short Acks { get; private set; }
+
     /// <summary>Begins a new life for one request.</summary>
-    public void Begin(in RequestContext context, short acks)
+    public void Begin(in RequestContext context, short acks, int timeoutMs)
     {
         BeginLife();
-        _context = context;
-        _acks = acks;
+        (_context, Acks, _timeoutMs) = (context, acks, timeoutMs);
         _response.Reset();
-        _waitCount = 0;
-        _pendingCount = 0;
-        _hasDeadline = false;
-        _isLedElsewhere = false;
-    }
-
-    /// <summary>Fills a partition's entry in the response. Several threads may do so, each for its own entry.</summary>
-    public void Fill(Entry entry, Partition partition, in AppendOutcome outcome)
-    {
-        var (error, appended) = outcome;
-        if (error == ErrorCode.None)
-        {
-            entry.BaseOffset = appended.BaseOffset;
-            entry.LogAppendTimeMs = appended.LogAppendTimeMs;
-            entry.LogStartOffset = partition.Replica.Remote is null ? appended.LogStartOffset : partition.LogStartOffset;
-            return;
-        }
-
-        Refuse(entry, error, appended.Message, appended.RecordErrors);
-    }
-
-    /// <summary>Says in a partition's entry why nothing was appended.</summary>
-    public void Refuse(
-        Entry entry, ErrorCode error, string? message = null, IReadOnlyList<AppendRecordError>? records = null)
-    {
-        Fail(entry, error);
-        entry.LogStartOffset = -1;
-        entry.ErrorMessage = message;
-        foreach (var blamed in records ?? [])
-        {
-            var recordError = entry.RecordErrors.Add();
-            recordError.BatchIndex = blamed.RecordIndex;
-            recordError.BatchIndexErrorMessage = blamed.Message;
-        }
+        (_waitCount, _pendingCount) = (0, 0);
+        (_hasDeadline, _isLedElsewhere, _hasFailed, _isAbandoned, IsInPass) = (false, false, false, false, true);
     }
 
     /// <summary>The answer waits until what this returns is settled.</summary>
@@ -91,37 +63,11 @@ internal sealed class ProduceOperation(
             _waits.Add(new PartitionWait(this));
         }
 
-        Hold();
-        _hasDeadline |= _acks == AcksAll && DependsOnOthers(partition);
+        _hasDeadline |= Acks == AcksAll && DependsOnOthers(partition);
         var wait = _waits[_waitCount++];
         (wait.Partition, wait.Entry) = (partition, entry);
         return wait;
     }
-
-    /// <summary>
-    /// Everything is appended: answers at once when nothing is left to wait for, else later. The caller must not
-    /// touch the operation afterwards.
-    /// </summary>
-    /// <param name="timeoutMs">How long acks=all waits for other replicas before it answers REQUEST_TIMED_OUT.</param>
-    public void Start(int timeoutMs)
-    {
-        // One extra pending keeps a partition from answering before the count down below.
-        if (Interlocked.Add(ref _pendingCount, _waitCount + 1) > 1)
-        {
-            _context.Response.MarkWaiting();
-            if (_hasDeadline)
-            {
-                _context.Response.MarkStored((long)_waitCount * WaitBytes);
-                Hold();
-                wheel.Schedule(this, timeoutMs);
-            }
-        }
-
-        CountDown();
-    }
-
-    /// <summary>Ends the life of an operation that will not answer: acks=0.</summary>
-    public void Abandon() => Release();
 
     /// <summary>
     /// Other replicas have had their time. Partitions that depend on nobody but this broker's disk are waited for on.
@@ -152,21 +98,66 @@ internal sealed class ProduceOperation(
             _waits = [];
         }
 
-        _context = default;
+        _spare?.Clear();
+        (_context, _tally, _queued) = (default, default, null);
+        (Admission, Refusals, Doubted) = (ProduceAdmission.Known, null, null);
         pool.Return(this);
     }
 
     private static bool DependsOnOthers(Partition partition) => partition.ReplicasCount > 1;
 
-    /// <summary>A partition has settled, or the handler is done: the last of them answers.</summary>
+    /// <summary>Every batch is appended or refused: answers at once when nothing is left to wait for.</summary>
+    /// <param name="waitedMs">How much of the request's timeout a disk has used up.</param>
+    private void Start(long waitedMs)
+    {
+        if (Acks == 0 && !_isAbandoned)
+        {
+            EndWithoutAnswer();
+            return;
+        }
+
+        // One extra pending keeps a partition from answering before the count down below.
+        if (Interlocked.Add(ref _pendingCount, _waitCount + 1) > 1 && !_isAbandoned)
+        {
+            _context.Response.MarkWaiting();
+            if (_hasDeadline)
+            {
+                _context.Response.MarkStored((long)_waitCount * WaitBytes);
+                Hold();
+                wheel.Schedule(this, Math.Max(0, _timeoutMs - waitedMs));
+            }
+        }
+
+        CountDown();
+    }
+
+    private void EndWithoutAnswer()
+    {
+        if (_hasFailed)
+        {
+            // acks=0 has no answer to carry an error: the closed connection tells the client to look again.
+            _context.Response.CloseConnection("a produce with acks=0 failed");
+        }
+        else
+        {
+            _context.Response.CompleteWithoutResponse();
+        }
+
+        Release();
+    }
+
+    /// <summary>A partition has settled, or the appends are done: the last of them answers.</summary>
     private void CountDown()
     {
         if (Interlocked.Decrement(ref _pendingCount) == 0)
         {
-            Answer();
-        }
+            if (!_isAbandoned)
+            {
+                Answer();
+            }
 
-        Release();
+            Release();
+        }
     }
 
     private void Answer()
@@ -204,8 +195,7 @@ internal sealed class ProduceOperation(
     }
 
     // The records were appended with acks=1, and then refused by a leader that has lost its followers.
-    private bool WasHeldInVain(PartitionWait wait) => _acks != AcksAll
-        && wait.Entry.ErrorCode == ErrorCode.None
+    private bool WasHeldInVain(PartitionWait wait) => Acks != AcksAll && wait.Entry.ErrorCode == ErrorCode.None
         && LeaderHints.Helps(wait.Error)
         && wait.Partition.HasLostFollowers;
 
