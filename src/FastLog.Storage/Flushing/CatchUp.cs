@@ -8,7 +8,7 @@ namespace FastLog.Storage.Flushing;
 internal sealed class CatchUp(IScheduledLog[] logs, Action onDone)
 {
     // Commits that share a step with these logs wait for their bytes.
-    private const int StepLogsMax = 32;
+    public const int StepLogsMax = 32;
 
     public IScheduledLog[] Logs => logs;
 

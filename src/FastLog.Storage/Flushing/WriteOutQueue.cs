@@ -13,7 +13,6 @@ internal sealed class WriteOutQueue
 
     /// <summary>So many rounds of the journal may pass while one step of the segments runs.</summary>
     private const int RoundsPerStepMax = 3;
-    private const int StepLogsMax = 32;
 
     private readonly Queue<IScheduledLog> _due = [];
     private readonly HashSet<IScheduledLog> _queued = [];
@@ -67,7 +66,7 @@ internal sealed class WriteOutQueue
             NoteSync(log);
         }
 
-        while (HasStep && AllowedBytes > leftBytes && step.Count < StepLogsMax)
+        while (HasStep && AllowedBytes > leftBytes && step.Count < CatchUp.StepLogsMax)
         {
             var log = _due.Dequeue();
             _queued.Remove(log);

@@ -15,9 +15,7 @@ namespace FastLog.Storage.Gathering;
 public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableFile, IDisposable
 {
     private const int BlockBytes = IFile.BlockBytes;
-    private const int ReserveBytesMin = 256 * 1024;
     private const int ReserveBytesMax = 16 * 1024 * 1024;
-    private const int ReservedWritesMin = 3;
     private const int ReservedWritesMax = 16;
     private const int ReservedDirectWritesMax = 128;
     private const int BacklogBytesMax = 1024 * 1024;
@@ -103,7 +101,7 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
             {
                 var backlogBytes = position - Math.Min(position, WrittenEnd);
                 _expectedLength = needs.FullBytes - sizeInBytes;
-                if (!TryReserve(position, sizeInBytes, AheadBytes(position, sizeInBytes + backlogBytes)))
+                if (!TryReserve(position, sizeInBytes, AheadBytes(sizeInBytes + backlogBytes)))
                 {
                     return false;
                 }
@@ -301,15 +299,14 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
         file.Dispose();
     }
 
-    // In proportion to the file, or many small logs would reserve far more than they hold. Direct writes get
-    // whole extents soon, since each reservation costs requests that a device at its limit lacks.
-    private long AheadBytes(long position, long writeBytes)
+    // Each reservation costs requests, so a device at its limit gets fewer of them.
+    private long AheadBytes(long writeBytes)
     {
-        var isDiskBusy = _isDirect && device.CachedFrom > Readers.AtTail;
-        var bytesMax = Math.Max(ExtentBytes, (isDiskBusy ? ReservedDirectWritesMax : ReservedWritesMax) * writeBytes);
-        var bytes = Math.Clamp(isDiskBusy ? 8 * position : position / 4, ReservedWritesMin * writeBytes, bytesMax);
+        var writesCount = _isDirect && device.CachedFrom > Readers.AtTail ? ReservedDirectWritesMax : ReservedWritesMax;
+        var bytes = Math.Min(_aheadBytesMax, Math.Clamp(writesCount * writeBytes, ExtentBytes, ReserveBytesMax));
+
         // A first reservation shows whether the file system takes any, and leaves nothing to give back if it does not.
-        return _reservedEnd == 0 ? 0 : Math.Min(_aheadBytesMax, Math.Clamp(bytes, ReserveBytesMin, ReserveBytesMax));
+        return _reservedEnd == 0 ? 0 : bytes;
     }
 
     private static long WholeBlocks(long length) => (length + BlockBytes - 1) / BlockBytes * BlockBytes;
@@ -353,7 +350,7 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
         }
 
         // Here and early: an append that has to reserve waits for the write that is under way.
-        if (AheadBytes(end, end - start) is var aheadBytes && _reservedEnd - end < aheadBytes / 2)
+        if (AheadBytes(end - start) is var aheadBytes && _reservedEnd - end < aheadBytes / 2)
         {
             TryReserve(end, neededBytes: 0, aheadBytes);
         }

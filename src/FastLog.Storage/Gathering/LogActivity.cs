@@ -8,7 +8,6 @@ internal struct LogActivity()
     // What happened fades over this time, and a log never holds space for longer after its last append.
     private const int RecentMs = 60_000;
     private const int PauseMsMin = 5_000;
-    private const int ReservedMinutes = 8;
 
     private long _appendedMs = long.MinValue / 2;
     private float _recentBytes;
@@ -35,10 +34,10 @@ internal struct LogActivity()
     }
 
     /// <summary>
-    /// The most space to reserve beyond the next append. A log that was silent for a minute gets none, so it has
-    /// nothing to give back after a lone append.
+    /// The most space to reserve beyond the next append: about what the log has written in the last minute. So one that
+    /// was silent gets none, and has nothing to give back after a lone append.
     /// </summary>
-    public readonly long AheadBytesMax(long nowMs) => (long)(ReservedMinutes * RecentShareAt(nowMs) * _recentBytes);
+    public readonly long AheadBytesMax(long nowMs) => (long)(RecentShareAt(nowMs) * _recentBytes);
 
     /// <summary>Whether the log has had no append for some seconds.</summary>
     public readonly bool HasPaused(long nowMs) => Math.Abs(nowMs - _appendedMs) >= PauseMsMin;

@@ -15,7 +15,6 @@ public sealed class TailCache(LogDirectoryOptions options)
     public const int ChunkBytes = 16 * 1024;
 
     private const int WordBits = 64;
-    private const int SlabChunksMin = 64;
     private const int SlabChunksMax = 1024;
     private const int KeptTicksMax = 5;
 
@@ -182,7 +181,7 @@ public sealed class TailCache(LogDirectoryOptions options)
     private bool TryAddSlab()
     {
         // The first slabs are small, because that is all that a quiet broker needs.
-        var wantedCount = Math.Clamp(_chunks.Count, SlabChunksMin, SlabChunksMax);
+        var wantedCount = Math.Clamp(3 * _chunks.Count, 1, SlabChunksMax);
         var slab = Allocate(Math.Min(_chunksMax - _chunks.Count, wantedCount) * ChunkBytes);
         if (slab.IsEmpty)
         {
