@@ -54,7 +54,7 @@ public sealed partial class PartitionLog
         out AppendResult result)
     {
         var attempt = new Attempt(origin, leaderEpoch, Config, Set.NowMs);
-        admission = Admit(records, attempt, guard);
+        admission = AdmitFor(records, attempt, guard);
         var isDecided = TryAppend(records, admission, ref attempt, Reach.Memory);
         result = attempt.Result;
         return isDecided;
@@ -111,7 +111,7 @@ public sealed partial class PartitionLog
 
     /// <summary>Checks batches as far as that needs no state of the log. It takes no lock.</summary>
     public BatchAdmission Admit(in ReadOnlySequence<byte> records, AppendOrigin origin, TransactionGuard? guard) =>
-        Admit(records, new Attempt(origin, -1, Config, Set.NowMs), guard);
+        AdmitFor(records, new Attempt(origin, -1, Config, Set.NowMs), guard);
 
     /// <summary>Does the costly part of admitting a producer's batch: it judges one that was put off, and packs it anew
     /// where the topic has another compression.type. It may wait for other threads that do the same.</summary>
@@ -135,7 +135,7 @@ public sealed partial class PartitionLog
         return repacked is { } batch ? judged.AfterReencoding(batch, config) : judged;
     }
 
-    private static BatchAdmission Admit(
+    private static BatchAdmission AdmitFor(
         in ReadOnlySequence<byte> records, in Attempt attempt, TransactionGuard? guard) =>
         attempt.Origin == AppendOrigin.Client
             ? BatchAdmission.OfClient(records, attempt.Config, attempt.NowMs, guard)

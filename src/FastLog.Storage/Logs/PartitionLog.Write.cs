@@ -27,7 +27,7 @@ public sealed partial class PartitionLog
         {
             if (Rolls.Takes(active, rule, attempt.Config))
             {
-                return TryWrite(active, head, rest, first, batches, ref attempt);
+                return TryWriteTo(active, head, rest, first, batches, ref attempt);
             }
         }
 
@@ -38,10 +38,10 @@ public sealed partial class PartitionLog
 
         Rolls.RollFor(first.BaseOffset, rule, attempt.Config);
         using var held = Set.Segments[^1].Log.Acquire();
-        return TryWrite(Set.Segments[^1], head, rest, first, batches, ref attempt);
+        return TryWriteTo(Set.Segments[^1], head, rest, first, batches, ref attempt);
     }
 
-    private bool TryWrite(
+    private bool TryWriteTo(
         LogSegment active,
         scoped ReadOnlySpan<byte> head,
         in ReadOnlySequence<byte> rest,
