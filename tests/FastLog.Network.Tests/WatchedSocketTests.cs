@@ -84,6 +84,29 @@ public sealed class WatchedSocketTests : IDisposable
     }
 
     [Fact]
+    public async Task A_cancellation_before_the_call_is_told_where_the_call_is_awaited()
+    {
+        Arrive(10);
+
+        var cancelled = _calls.ReceiveAsync(_block, new CancellationToken(canceled: true)).AsTask();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cancelled);
+        Assert.Equal(10, await _calls.ReceiveAsync(_block, Ending));
+    }
+
+    [Fact]
+    public async Task An_empty_receive_waits_for_the_first_bytes_of_a_client()
+    {
+        var waiting = _calls.ReceiveAsync(Memory<byte>.Empty, Ending).AsTask();
+        Assert.False(waiting.IsCompleted);
+
+        _peer.Send(new byte[5]);
+
+        Assert.Equal(0, await waiting);
+        Assert.Equal(5, await _calls.ReceiveAsync(_block, Ending));
+    }
+
+    [Fact]
     public async Task A_send_waits_for_room_and_the_end_fails_what_waits()
     {
         var (bytes, sentBytes) = (new byte[1 << 20], 0L);

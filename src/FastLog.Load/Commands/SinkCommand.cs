@@ -27,6 +27,8 @@ internal static class SinkCommand
 
     private static async Task<int> RunAsync(int port, int partitionsCount)
     {
+        FastLog.Network.SocketCompletions.RunInline();
+
         // A terminal's Ctrl-C comes here too, but the load has still to be answered.
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, context => context.Cancel = true);
         try

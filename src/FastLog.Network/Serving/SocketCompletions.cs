@@ -26,7 +26,8 @@ public static class SocketCompletions
 
         if (Environment.GetEnvironmentVariable(Variable) == "1" && LinuxCalls.AreUsed)
         {
-            Environment.SetEnvironmentVariable(ThreadsVariable, "1");
+            Environment.SetEnvironmentVariable(
+                ThreadsVariable, Environment.GetEnvironmentVariable(ThreadsVariable) ?? "1");
             SocketWatcher.StartAll();
         }
     }

@@ -77,7 +77,7 @@ internal sealed partial class PlaintextTransportLayer
             }
             else
             {
-                // The socket is full, and .NET cannot await that it has room. The send of a chunk that was read waits
+                // The socket is full, and only a send can await that it has room. The send of a chunk that was read waits
                 // until the socket took all of it, so that the kernel can go on from there.
                 sent = Math.Min(left, BlockPool.MediumBytes);
                 await output.GatherAsync(region, offset, sent).ConfigureAwait(false);

@@ -16,7 +16,8 @@ public class SocketCalls
     /// <summary>Waits for a socket in the way of this process. Nothing else may wait for it.</summary>
     public static SocketCalls Of(Socket socket) => Of(socket, SocketWatcher.Choose());
 
-    /// <summary>Receives what has arrived, and waits if nothing has. With an empty block it only waits.</summary>
+    /// <summary>Receives what has arrived, and waits if nothing has. With an empty block it waits until something may
+    /// have arrived.</summary>
     public virtual ValueTask<int> ReceiveAsync(Memory<byte> block, CancellationToken cancellationToken) =>
         Socket.ReceiveAsync(block, SocketFlags.None, cancellationToken);
 

@@ -52,6 +52,9 @@ internal sealed class TcpNetwork : INetwork
     private static async Task<Socket> ConnectToAnyAsync(
         string host, int port, OutgoingConnectionOptions options, CancellationToken cancellationToken)
     {
+        // A lookup would take an empty name for this machine.
+        ArgumentException.ThrowIfNullOrEmpty(host);
+
         // The lookup of a name heeds no token, and takes many seconds when the name server is away.
         var family = Socket.OSSupportsIPv6 ? AddressFamily.Unspecified : AddressFamily.InterNetwork;
         var addresses = IPAddress.TryParse(host, out var only) ? [only]

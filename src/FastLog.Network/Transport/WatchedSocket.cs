@@ -78,6 +78,12 @@ internal sealed class WatchedSocket : SocketCalls
             {
                 throw new SocketException(error);
             }
+
+            // The runtime learns of the connection only now, and of a reset that has come since.
+            if (!Socket.Connected)
+            {
+                throw new SocketException((int)SocketError.ConnectionReset);
+            }
         }
 
         Socket.Blocking = true;
@@ -123,12 +129,19 @@ internal sealed class WatchedSocket : SocketCalls
         private CancellationTokenRegistration _cancelling;
         private CancellationToken _cancellation;
         private Memory<byte> _bytes;
-        private volatile State _state;
+        // Watching reports what is there already, so a silent client is never asked, and gets no buffer.
+        private volatile State _state = isReceiving ? State.Drained : State.Ready;
 
         /// <summary>Calls the socket as soon as it is ready. With no bytes it only waits for that.</summary>
         public ValueTask<int> CallAsync(Memory<byte> bytes, CancellationToken cancellation)
         {
-            if (TryCall(bytes.Span, cancellation, out var count))
+            // Callers expect a cancellation where they await, as the runtime's sockets give it.
+            if (cancellation.IsCancellationRequested)
+            {
+                return ValueTask.FromCanceled<int>(cancellation);
+            }
+
+            if (TryCall(bytes.Span, out var count))
             {
                 return new(count);
             }
@@ -184,8 +197,14 @@ internal sealed class WatchedSocket : SocketCalls
             int count;
             try
             {
-                while (!TryCall(_bytes.Span, _cancellation, out count))
+                while (true)
                 {
+                    _cancellation.ThrowIfCancellationRequested();
+                    if (TryCall(_bytes.Span, out count))
+                    {
+                        break;
+                    }
+
                     if (TryWait())
                     {
                         return;
@@ -217,9 +236,8 @@ internal sealed class WatchedSocket : SocketCalls
             !_cancellation.IsCancellationRequested && !owner._isEnded
             && Interlocked.CompareExchange(ref _state, State.Waiting, State.Drained) == State.Drained;
 
-        private bool TryCall(Span<byte> bytes, CancellationToken cancellation, out int count)
+        private bool TryCall(Span<byte> bytes, out int count)
         {
-            cancellation.ThrowIfCancellationRequested();
             var error = owner._isEnded ? SocketError.OperationAborted
                 : _state == State.Drained ? SocketError.WouldBlock
                 : SocketError.Success;

@@ -6,7 +6,7 @@ namespace FastLog.Tiering.Stores;
 
 /// <summary>
 /// A connection whose bytes are moved on threads of the pool. A broker goes on upon the thread that saw a socket ready,
-/// and that thread serves producers and consumers too: it must not copy or decrypt a download. Bytes that move
+/// and that thread serves many other sockets too: it must not copy or decrypt a download. Bytes that move
 /// count as progress of the request, so a slow link is not taken for a stalled one.
 /// </summary>
 public sealed class PoolSocketStream(Socket socket) : NetworkStream(socket, ownsSocket: true)
