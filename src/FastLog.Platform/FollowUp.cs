@@ -24,8 +24,8 @@ public readonly ref struct FollowUp : IDisposable
 
     private FollowUp(TakenWork taken) => (_opened, taken.IsOpen) = (taken.IsOpen ? null : taken, true);
 
-    /// <summary>Offers this thread until <see cref="Dispose"/>, where it must hold no lock. It should not wait for
-    /// anything meanwhile, since the work would wait along.</summary>
+    /// <summary>Offers this thread until <see cref="Dispose"/>, where it must hold no lock. The work waits along
+    /// with the thread, so <see cref="HandOver"/> should come before a wait.</summary>
     public static FollowUp Offer() => new(_answers ??= new(countMax: 1));
 
     /// <summary>Has work done soon, but never inside this call. The work must be short, and neither wait nor
@@ -41,6 +41,9 @@ public readonly ref struct FollowUp : IDisposable
             answers.LeftAnswers.Add(work);
         }
     }
+
+    /// <summary>Gives the pool what this thread's offer has left to it so far. The caller may hold locks.</summary>
+    public static void HandOver() => _answers?.HandOver();
 
     /// <summary>Ends the offer and does the work that was taken.</summary>
     public void Dispose() => _opened?.Close();
@@ -113,13 +116,18 @@ public readonly ref struct FollowUp : IDisposable
 
         public void TakeBrief(IThreadPoolWorkItem work) => _pieces.Enqueue(work);
 
-        public void Close()
+        public void HandOver()
         {
-            (IsOpen, _count) = (false, 0);
             WorkList.QueueAll(CollectionsMarshal.AsSpan(LeftAnswers));
             LeftAnswers.Clear();
             LeftRequests.ForEach(static request => NodeEnvironment.Current.Queue(request));
             LeftRequests.Clear();
+        }
+
+        public void Close()
+        {
+            (IsOpen, _count) = (false, 0);
+            HandOver();
             while (_pieces.TryDequeue(out var work))
             {
                 // The work may serve any partition, so it must not wait even for this thread's own disk.

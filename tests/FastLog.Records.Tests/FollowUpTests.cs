@@ -44,6 +44,25 @@ public sealed class FollowUpTests
     }
 
     [Fact]
+    public void What_is_handed_over_starts_before_the_round_is_over()
+    {
+        Work own = new(), other = new(), fetch = new();
+        using (FollowUp.Offer())
+        {
+            FollowUp.Queue(own);
+            FollowUp.Queue(other);
+            FollowUp.QueueWoken(fetch);
+
+            FollowUp.HandOver();
+
+            Wait.Until(() => other.Task.IsCompleted && fetch.Task.IsCompleted);
+            Assert.False(own.Task.IsCompleted);
+        }
+
+        Assert.True(own.Task.IsCompleted);
+    }
+
+    [Fact]
     public async Task Each_answer_of_a_large_round_is_sent_once()
     {
         var works = Enumerable.Range(0, 1_003).Select(_ => new Work()).ToList();

@@ -15,7 +15,6 @@ public enum Readers
     /// <summary>An upload or the cleaner reads every record once its segment is closed.</summary>
     BackgroundTask,
 
-    /// <summary>Comes after all readers. As a plan's bound, it leaves the page cache to no busy log. As
-    /// the value of a quiet log, it never bypasses the page cache.</summary>
+    /// <summary>Comes after all readers. As a plan's bound, it leaves the page cache to no log.</summary>
     Nobody,
 }

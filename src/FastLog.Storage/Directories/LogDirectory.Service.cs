@@ -71,6 +71,12 @@ public sealed partial class LogDirectory
             }
 
             pause = _writeBehind.GoOn(period);
+            if (_writeBehind.IsFinished)
+            {
+                RestIdleLogs(timeMax: period / 10);
+                pause = _writeBehind.GoOn(period);
+            }
+
             if (begins)
             {
                 _resources.TailCache?.Tick();
@@ -78,6 +84,20 @@ public sealed partial class LogDirectory
             }
         });
         return pause;
+    }
+
+    // Thousands of logs may fall idle together, and each may need a sync. Commits and the next pass go first.
+    private void RestIdleLogs(TimeSpan timeMax)
+    {
+        var beganAt = _resources.Time.GetTimestamp();
+        foreach (var (_, log) in _logs)
+        {
+            if (log.Gathering.RestIfIdle() && timeMax > default(TimeSpan)
+                && _resources.Time.GetElapsedTime(beganAt) >= timeMax)
+            {
+                return;
+            }
+        }
     }
 
     /// <summary>Overwrites old records in the journal, which may be erased from their logs. For the broker's

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using FastLog.Records;
 using FastLog.Storage.Parts;
 
 namespace FastLog.Storage.Flushing;
@@ -91,6 +92,8 @@ internal sealed class SegmentStep(ILogHome home, DiskBatch batch)
             }
         }
 
+        // The answers must not wait for the closing of a deleted segment, or for the next parts.
+        FollowUp.HandOver();
         Release();
     }
 

@@ -214,7 +214,7 @@ public sealed class CachedTail(TailCache cache)
     {
         lock (_lock)
         {
-            if (!_hasEnded && _chunks.Count > 0 && _writtenEnd == _end)
+            if (!_hasEnded && (IsOpen || _chunks.Count > 0) && _writtenEnd == _end)
             {
                 MarkWritten(_end, isKept, hasEnded: true);
             }
@@ -255,13 +255,14 @@ public sealed class CachedTail(TailCache cache)
     {
         lock (_lock)
         {
+            // First, or a reader without the lock could take the open chunk for bytes before the old start.
+            SetOpen(null);
             var end = Math.Min(_end, lengthMax);
             Volatile.Write(ref _evictedEnd, end);
             Volatile.Write(ref _end, end);
             Volatile.Write(ref _start, end);
             Interlocked.Increment(ref _clearsCount);
             (_writtenEnd, _history) = (end, default);
-            SetOpen(null);
             GiveBack(_chunks.Count - _first);
         }
     }

@@ -121,7 +121,7 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
         var isLargeAndAligned = position % BlockBytes == 0 && sizeInBytes >= DirectBytesMin;
         _isDirect = mayBeDirect && (gathered.IsOpen || isLargeAndAligned || device.AreRequestsScarce);
         _isRead = needs.IsRead || needs.Readers > Readers.AtTail;
-        return gathered.TryAdd(position, head, payload, isHistory: mayBeDirect && needs.Readers != Readers.Elsewhere);
+        return gathered.TryAdd(position, head, payload, isHistory: _isDirect && needs.Readers != Readers.Elsewhere);
     }
 
     /// <summary>Lets the last chunk go like the others, if the file has all of it. No append is under way.</summary>
@@ -129,14 +129,15 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
 
     /// <summary>Ends gathering for now, unless that takes a <see cref="Truncate"/>.</summary>
     /// <param name="length">Where the records end.</param>
+    /// <param name="isPreallocated">Whether the file is to keep its space.</param>
     /// <returns>False if reserved space or the zeros of a direct write lie behind the records.</returns>
-    public bool TryRest(long length)
+    public bool TryRest(long length, bool isPreallocated)
     {
         lock (_writing)
         {
             WriteOutExactly();
             CloseTail();
-            if (_claimedEnd > WholeBlocks(length) || _paddedEnd > length)
+            if ((_claimedEnd > WholeBlocks(length) && !isPreallocated) || _paddedEnd > length)
             {
                 return false;
             }

@@ -278,12 +278,12 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>The timestamp to write over the header's with its type; null to leave both.</summary>
-    private static long? StampOf(in BatchAdmission admission, in Attempt attempt)
+    private long? StampOf(in BatchAdmission admission, in Attempt attempt)
     {
         if (attempt.Origin != AppendOrigin.Client)
             return null;
         if (attempt.Config.MessageTimestampType == TimestampType.LogAppendTime)
-            return attempt.NowMs;
+            return Set.NowMs; // Read under the lock, so that the times rise with the offsets.
         return admission.First.MaxTimestamp == admission.MaxTimestampMs ? null : admission.MaxTimestampMs;
     }
 

@@ -48,7 +48,7 @@ public sealed partial class PartitionLog
                 LogSegment active = Set.Segments[^1];
                 using SegmentFile held = active.Log.Acquire();
                 Set.Store.Space.UseReserve(() => active.Appender.StoreIndexes());
-                active.Appender.Settle();
+                active.Appender.Settle(isPreallocated: false);
                 if (Config.Preallocate)
                     active.Appender.Trim();
                 LogCommits.SyncSegments(Set.Segments, Set.RecoveryPoint, LogEndOffset);

@@ -33,8 +33,7 @@ public sealed class LogGathering(SegmentSet set, LogCommits commits)
     public bool MayGather(LogConfig config) =>
         config.SyncsBeforeAck && config.MayGather && set.Resources.TailCache is not null;
 
-    /// <summary>Writes out what has waited too long, and gives back the memory and space that are not needed.
-    /// </summary>
+    /// <summary>Writes out what has waited too long, and gives back the memory that is not needed.</summary>
     /// <inheritdoc cref="GatheringFile.WriteBehind" path="/returns"/>
     /// <exception cref="DiskException">A write failed; the directory must go offline.</exception>
     public bool WriteBehind()
@@ -58,12 +57,26 @@ public sealed class LogGathering(SegmentSet set, LogCommits commits)
         }
 
         // An append that meets the pause has to change threads, so there is no pause without need.
-        if (active.Index.HasManyBuffered || active.TimeIndex.HasManyBuffered || _activity.IsIdle(set.NowMs))
+        if (active.Index.HasManyBuffered || active.TimeIndex.HasManyBuffered)
         {
-            StoreEntriesOrRest();
+            StoreEntriesOrRest(mayRest: false);
         }
 
         return wasDirect;
+    }
+
+    /// <summary>Ends the gathering of an idle log. If it has space to give back, that takes a sync.</summary>
+    /// <returns>Whether the log was idle.</returns>
+    /// <exception cref="DiskException">A write failed; the directory must go offline.</exception>
+    public bool RestIfIdle()
+    {
+        if (!_isGathering || !set.IsUsable || !_activity.IsIdle(set.NowMs))
+        {
+            return false;
+        }
+
+        StoreEntriesOrRest(mayRest: true);
+        return true;
     }
 
     /// <summary>Puts bytes behind the segment's end: into memory if it can, and otherwise into the file.</summary>
@@ -118,7 +131,7 @@ public sealed class LogGathering(SegmentSet set, LogCommits commits)
         }
     }
 
-    private void StoreEntriesOrRest()
+    private void StoreEntriesOrRest(bool mayRest)
     {
         using var paused = set.PauseAppends();
         if (!set.IsUsable)
@@ -128,10 +141,10 @@ public sealed class LogGathering(SegmentSet set, LogCommits commits)
 
         using var held = set.Segments[^1].Log.Acquire();
         set.Segments[^1].Appender.StoreManyEntries();
-        if (_activity.IsIdle(set.NowMs))
+        if (mayRest && _activity.IsIdle(set.NowMs))
         {
             _isGathering = false;
-            set.Segments[^1].Appender.Settle();
+            set.Segments[^1].Appender.Settle(set.Config.Preallocate);
         }
     }
 

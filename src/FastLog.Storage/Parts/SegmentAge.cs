@@ -27,7 +27,10 @@ internal static class SegmentAge
             set.Store.OpenFiles.Close(segment.Log);
         }
 
-        return timestampMs >= 0 ? timestampMs : set.Store.Files.FileModifiedMs(segment.Log.File.Path);
+        // The file's time knows nothing of the records that are still in memory.
+        return timestampMs >= 0 ? timestampMs
+            : segment.Log.WrittenEnd != long.MaxValue ? set.NowMs
+            : set.Store.Files.FileModifiedMs(segment.Log.File.Path);
     }
 
     /// <summary>When a segment got its first record, by this broker's clock.</summary>

@@ -181,7 +181,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
         {
             // An empty file was not opened to be walked; that it is empty may be what was not synced.
             segment.Log.EnsureOpen();
-            // A log that was busy at the crash has space reserved behind its end.
+            // A log that was written shortly before the crash has space reserved behind its end.
             if (isLast && !config.Preallocate)
                 segment.Appender.Trim();
             segment.Appender.SyncRecords();

@@ -100,10 +100,10 @@ public sealed class SegmentAppender(LogSegment segment, GatheringFile file)
     /// <summary>Writes out what has been in memory since the last call. It may run beside the writer.</summary>
     public bool WriteBehind() => file.WriteBehind();
 
-    /// <summary>Ends gathering: the file ends with its last batch, also after a crash.</summary>
-    public void Settle()
+    /// <summary>Ends gathering: the file ends with its last batch, and no crash brings its zeros back.</summary>
+    public void Settle(bool isPreallocated)
     {
-        if (!file.TryRest(Tail.SizeInBytes))
+        if (!file.TryRest(Tail.SizeInBytes, isPreallocated))
         {
             Trim();
             SyncRecords();

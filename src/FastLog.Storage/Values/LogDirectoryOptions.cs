@@ -54,7 +54,7 @@ public sealed record LogDirectoryOptions
     /// <summary>Stands in for the kernel in tests.</summary>
     internal IPageSource? HistorySource { get; init; }
 
-    /// <summary>log.direct.write.enable: whether busy logs may be written past the page cache.</summary>
+    /// <summary>log.direct.write.enable: whether logs may be written past the page cache.</summary>
     public bool IsDirectWriteEnabled { get; init; } = true;
 
     /// <summary>They are from this rate of the directory's records on.</summary>

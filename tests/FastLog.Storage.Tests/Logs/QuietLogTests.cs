@@ -1,4 +1,5 @@
 using System.Buffers;
+using FastLog.Records;
 using FastLog.Storage.Gathering;
 
 namespace FastLog.Storage.Tests.Logs;
@@ -51,7 +52,7 @@ public sealed class QuietLogTests
     public void A_log_that_falls_silent_gives_its_reserved_space_back_within_a_minute()
     {
         var stand = new LogStand();
-        AppendEvery(stand, gapMs: 10_000, count: 20);
+        AppendEvery(stand, gapMs: 2_000, count: 50);
         var usedBytes = stand.Simulation!.UsedBytes();
 
         Pass(stand, 50_000);
@@ -109,6 +110,79 @@ public sealed class QuietLogTests
         Assert.Equal(2 * Batch.Length, stand.Files.FileLength(stand.LogPath(0, SegmentNames.Log)));
     }
 
+    [Fact]
+    public void Logs_that_fall_silent_together_rest_in_a_tenth_of_each_period()
+    {
+        var stand = new LogStand(logs: 30, options: LogStand.Options with { DirectBytesPerSecondMin = int.MaxValue });
+        for (var i = 0; i < 20; i++)
+        {
+            Array.ForEach(stand.Logs, log => Append(log));
+        }
+
+        stand.Flush();
+        stand.Simulation!.Fault = (call, _) =>
+        {
+            stand.Clock.Advance(call == "ftruncate" ? 10 : 0);
+            return 0;
+        };
+
+        for (var restedCount = 10; restedCount <= 30; restedCount += 10)
+        {
+            stand.Clock.NowMs += 5_000;
+            stand.Directory.WriteBehind(TimeSpan.FromSeconds(1));
+            Assert.Equal(restedCount, stand.Logs.Count(log => !log.Gathering.IsGathering));
+        }
+    }
+
+    [Fact]
+    public void A_rest_leaves_a_preallocated_segment_its_space()
+    {
+        var stand = new LogStand(config: new() { Preallocate = true, SegmentBytes = 1024 * 1024 });
+        AppendEvery(stand, gapMs: 100, count: 20);
+        var usedBytes = stand.Simulation!.UsedBytes();
+
+        Pass(stand, 60_000);
+
+        Assert.False(stand.Log.Gathering.IsGathering);
+        Assert.InRange(stand.Simulation.UsedBytes(), usedBytes, long.MaxValue);
+    }
+
+    [Fact]
+    public void A_record_without_a_timestamp_is_young_while_the_old_file_lacks_it()
+    {
+        var stand = new LogStand(config: new() { RetentionMs = 60_000 });
+        var batch = TestBatches.Make(1, timestampMs: -1);
+        stand.MustAppend(batch);
+        stand.Flush();
+        Pass(stand, 10_000);
+        stand.Clock.NowMs += 120_000;
+        stand.MustAppend(batch);
+        stand.Flush();
+
+        var ageFromMs = SegmentAge.FromMs(stand.Log.Set, stand.Log.Set.Segments[^1], stand.Clock.NowMs - 60_000);
+
+        Assert.Equal(stand.Clock.NowMs, ageFromMs);
+    }
+
+    [Fact]
+    public void Append_times_rise_with_the_offsets_when_one_producer_overtakes_another()
+    {
+        var stand = new LogStand(config: new() { MessageTimestampType = TimestampType.LogAppendTime });
+        stand.MustAppend(Batch);
+        AppendResult overtaking = default;
+        using var slow = new OvertakenBatch(() =>
+        {
+            stand.Clock.NowMs += 3;
+            overtaking = Append(stand.Log);
+        });
+
+        Assert.True(stand.Log.TryAppendToMemory(
+            new(slow.Bytes), AppendOrigin.Client, leaderEpoch: 0, guard: null, out _, out var overtaken));
+
+        Assert.Equal((1, 2), (overtaking.BaseOffset, overtaken.BaseOffset));
+        Assert.Equal(overtaking.LogAppendTimeMs, overtaken.LogAppendTimeMs);
+    }
+
     /// <returns>How many of the appends needed the disk.</returns>
     private static int AppendEvery(LogStand stand, int gapMs, int count)
     {
@@ -142,4 +216,23 @@ public sealed class QuietLogTests
 
     private static bool TryAppendToMemory(PartitionLog log) =>
         log.TryAppendToMemory(new(Batch), AppendOrigin.Client, leaderEpoch: 0, guard: null, out _, out _);
+
+    /// <summary>Lets something happen when the log first looks at the batch, which is before it takes its lock.
+    /// </summary>
+    private sealed class OvertakenBatch(Action? overtake) : MemoryManager<byte>
+    {
+        public Memory<byte> Bytes => CreateMemory(Batch.Length);
+
+        public override Span<byte> GetSpan()
+        {
+            Interlocked.Exchange(ref overtake, null)?.Invoke();
+            return Batch;
+        }
+
+        public override MemoryHandle Pin(int elementIndex = 0) => throw new NotSupportedException();
+
+        public override void Unpin() => throw new NotSupportedException();
+
+        protected override void Dispose(bool disposing) => overtake = null;
+    }
 }

@@ -45,6 +45,7 @@ public sealed class RetentionTests
         LogStand stand = new(config: new LogConfig { SegmentBytes = 400, RetentionMs = 1000 });
         for (int i = 0; i < 20; i++)
             stand.MustAppend(TestBatches.Make(1, timestampMs: -1));
+        stand.Directory.WriteBehind();
         stand.Simulation!.ModifiedMs = stand.Clock.NowMs;
         Assert.Equal(0, stand.Log.DeleteOldSegments(20));
         stand.Simulation.ModifiedMs = stand.Clock.NowMs - 1001;
