@@ -49,7 +49,7 @@ public sealed class DiskIntake(DiskExecutor disk, TimerWheel wheel, IntakeWindow
                 _loans.Add(loan);
                 loan.Writer.LoansCount++;
                 _shares.Borrow(loan.Writer, loan.Bytes);
-                LookLater();
+                LookLaterIfAnyHeld();
             }
 
             CloseIfLate(loan);
@@ -62,7 +62,15 @@ public sealed class DiskIntake(DiskExecutor disk, TimerWheel wheel, IntakeWindow
         lock (_lock)
         {
             loan.IsDecided = true;
-            CloseIfLate(loan);
+            if (loan.IsCounted && loan.IsVoid)
+            {
+                // A long queue is dismissed one by one, oldest first. One look closes all of its loans.
+                LookLater();
+            }
+            else
+            {
+                CloseIfLate(loan);
+            }
         }
     }
 
@@ -81,7 +89,7 @@ public sealed class DiskIntake(DiskExecutor disk, TimerWheel wheel, IntakeWindow
         var (nowMs, hangingMs) = (wheel.ElapsedMs(), DiskExecutor.HangingTime.TotalMilliseconds);
         lock (_lock)
         {
-            // No round tells of a partition that has failed.
+            // No round tells of batches that were dismissed, or of a partition that has failed.
             CloseEnded();
 
             // A disk that goes on committing has only a long queue, which a write-off would make longer. But a journal
@@ -100,7 +108,7 @@ public sealed class DiskIntake(DiskExecutor disk, TimerWheel wheel, IntakeWindow
             _isScheduled = false;
             Resize();
             _shares.ForgiveIdle(nowMs);
-            LookLater();
+            LookLaterIfAnyHeld();
         }
     }
 
@@ -169,9 +177,17 @@ public sealed class DiskIntake(DiskExecutor disk, TimerWheel wheel, IntakeWindow
         }
     }
 
+    private void LookLaterIfAnyHeld()
+    {
+        if (_shares.IsAnyHeld)
+        {
+            LookLater();
+        }
+    }
+
     private void LookLater()
     {
-        if (_shares.IsAnyHeld && !_isScheduled)
+        if (!_isScheduled)
         {
             _isScheduled = true;
             wheel.Schedule(this, LookPeriodMs);
