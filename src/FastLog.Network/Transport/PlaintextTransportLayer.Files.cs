@@ -77,8 +77,8 @@ internal sealed partial class PlaintextTransportLayer
             }
             else
             {
-                // The socket is full, and only a send can await that it has room. The send of a chunk that was read waits
-                // until the socket took all of it, so that the kernel can go on from there.
+                // The socket is full, and only a send can await that it has room. The send of a chunk that was read
+                // waits until the socket took all of it, so that the kernel can go on from there.
                 sent = Math.Min(left, BlockPool.MediumBytes);
                 await output.GatherAsync(region, offset, sent).ConfigureAwait(false);
                 await output.FlushAsync().ConfigureAwait(false);

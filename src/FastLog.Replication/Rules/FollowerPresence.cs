@@ -30,7 +30,7 @@ public sealed class SessionRequests
     /// them.</summary>
     public FollowerRequest Newest
     {
-        // In these orders, a reader may get the due time of a request before its arrival, and never the other way round.
+        // In these orders, a reader may get the due time of a request before its arrival, but never the reverse.
         get => new(Volatile.Read(ref _atMs), Volatile.Read(ref _dueMs));
         set
         {

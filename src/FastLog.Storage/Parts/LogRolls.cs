@@ -13,8 +13,8 @@ public sealed class LogRolls(SegmentSet set, LogCommits commits, LogProducers pr
     private long _plannedOffset = NoOffset;
 
     /// <summary>
-    /// Whether a log that syncs would make the append of batches wait for a roll, which syncs. It only tells which thread
-    /// should append, so it may be wrong. It takes no lock.
+    /// Whether a log that syncs would make the append of batches wait for a roll, which syncs. It only tells which
+    /// thread should append, so it may be wrong. It takes no lock.
     /// </summary>
     public bool MayRollFor(in ReadOnlySequence<byte> records) =>
         set.AreAppendsPaused

@@ -83,7 +83,8 @@ public sealed class GatheringTests(ITestOutputHelper output)
     [Fact]
     public void A_replay_finds_entries_that_lie_across_the_windows_it_reads()
     {
-        var stand = new LogStand(options: LogStand.Options with { CommitJournalBytes = 8 << 20, AppendBufferBytes = 4 << 20 });
+        var stand = new LogStand(
+            options: LogStand.Options with { CommitJournalBytes = 8 << 20, AppendBufferBytes = 4 << 20 });
         for (var i = 0; i < 300; i++)
         {
             stand.MustAppend(TestBatches.Make(1, new string('x', 10_000)));
