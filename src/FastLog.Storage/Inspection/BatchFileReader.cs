@@ -51,6 +51,10 @@ public sealed class BatchFileReader : IDisposable
     /// <summary>Why there is no batch at <see cref="NextPosition"/>; null at the end of the file.</summary>
     public string? Problem { get; private set; }
 
+    /// <summary>Whether all that is left are the zeros that have filled the last block of a direct write.</summary>
+    public bool IsAtPadding => SizeInBytes % IFile.BlockBytes == 0
+        && SizeInBytes - NextPosition is > 0 and < IFile.BlockBytes && IsZeroFrom(NextPosition);
+
     /// <summary>Moves to the next batch; false at the end, or where no whole batch lies (<see cref="Problem"/>).</summary>
     public bool MoveNext()
     {

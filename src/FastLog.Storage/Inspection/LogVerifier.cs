@@ -40,6 +40,16 @@ public static class LogVerifier
             || PartitionFiles.List(files, directory).BaseOffsets.Count == 0 && files.ListDirectories(directory).Any(name => TopicPartition.TryParse(name, out _));
     }
 
+    /// <summary>Whether a log directory, or a partition or segment in it, may lack records that its commit journal has.
+    /// That is so while a broker runs, and after a crash.</summary>
+    public static bool MayLackJournalRecords(IFileSystem files, string path)
+    {
+        var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        string?[] homes = [full, Path.GetDirectoryName(full), Path.GetDirectoryName(Path.GetDirectoryName(full))];
+        return homes.Any(home =>
+            home is not null && files.DirectoryExists(home) && new JournalGuard(files, home).Exists);
+    }
+
     private static void VerifyDirectory(IFileSystem files, string directory, FindingSink sink)
     {
         VerifyFormat(files, directory, sink);
@@ -83,7 +93,7 @@ public static class LogVerifier
                 sink.Note(
                     directory,
                     $"has data format {version}, as while a node runs or after a crash. Earlier releases may refuse it "
-                    + "until this one has stopped cleanly");
+                    + "until this one has stopped cleanly. Until then, the newest records may be only in its journal");
             }
         }
         catch (CheckpointFormatException damage)

@@ -30,6 +30,10 @@ public sealed class HostileBroker : IAsyncLifetime
             byte[] batch = WireBatch.Encode([.. Enumerable.Range(0, 10).Select(n => $"kept {n}")], timestampMs: 1, WireProducer.None);
             Assert.Equal(WireErrors.None, (await client.ProduceAsync(Kept, partition, batch)).Error);
         }
+
+        // The tests compare the sizes of the segments, which get their records a moment after the acknowledgement.
+        await Wait.UntilAsync(() => !Broker.Data.Listing().Any(line =>
+            line.StartsWith($"{Kept}-", StringComparison.Ordinal) && line.EndsWith(" 0", StringComparison.Ordinal)));
     }
 
     /// <inheritdoc/>

@@ -1,5 +1,6 @@
 using FastLog.Interop.Harness;
 using FastLog.Interop.Wire;
+using FastLog.Records;
 
 namespace FastLog.Interop.Kcat;
 
@@ -20,17 +21,23 @@ public sealed class KcatCompressionTests(KcatBroker fixture) : IClassFixture<Kca
         await using WireClient client = await WireClient.OpenAsync(fixture.Broker.Port);
         Assert.Equal(WireErrors.None, await client.CreateTopicAsync(topic, 1, ("compression.type", topicCodec)));
 
-        // In few batches, which a log writes to its file at once.
         await kcat.ProduceAsync(topic, ReferenceText.AsKeyTabValue(sent), "-K", "\\t", "-z", producerCodec, "-X", "linger.ms=500");
         IReadOnlyList<KcatRecord> received = await kcat.ConsumeAsync(topic);
 
         Assert.Equal(sent, received.Select(record => record.Line));
         Assert.Equal(Enumerable.Range(0, sent.Length).Select(offset => (long)offset), received.Select(record => record.Offset));
         string log = Path.Combine(fixture.Broker.Data.Path, $"{topic}-0", "00000000000000000000.log");
+        await Wait.UntilAsync(async () => CountRecords(await ReadSharedAsync(log)) == sent.Length);
         IReadOnlyList<int> codecs = WireBatch.Codecs(await ReadSharedAsync(log));
         Assert.NotEmpty(codecs);
         Assert.All(codecs, codec => Assert.Equal(codecNumber, codec));
     }
+
+    private static int CountRecords(ReadOnlySpan<byte> segment) =>
+        RecordBatchHeader.TryRead(segment, out var header)
+        && header.BatchLength > 0 && header.TotalSizeInBytes <= segment.Length
+            ? header.RecordsCount + CountRecords(segment[(int)header.TotalSizeInBytes..])
+            : 0;
 
     private static async Task<byte[]> ReadSharedAsync(string path)
     {

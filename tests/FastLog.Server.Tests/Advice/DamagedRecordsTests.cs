@@ -20,6 +20,7 @@ public sealed class DamagedRecordsTests
         await using var cluster = new OperatedCluster(1);
         await cluster.StartAsync(1);
         await cluster.WriteAsync(1);
+        await cluster.UntilInSegmentAsync(1);
         var backup = cluster.DiskOf(1).ReadAll($"{Folder}/{FirstSegment}");
         cluster.Damage(1, Folder);
         await cluster.RunAsync("cluster verify", exitCode: 1);
@@ -85,6 +86,7 @@ public sealed class DamagedRecordsTests
         await using var cluster = new OperatedCluster(1);
         await cluster.StartAsync(1, 2);
         await cluster.WriteAsync(1, 2);
+        await cluster.UntilInSegmentAsync(wrong);
         var path = $"{Folder}/{FirstSegment}";
         var sound = cluster.DiskOf(wrong).ReadAll(path);
         byte[] bytes = [.. sound];
@@ -100,6 +102,7 @@ public sealed class DamagedRecordsTests
         await cluster.RunAsync("cluster verify");
 
         await cluster.UntilHealthyAsync();
+        await cluster.UntilInSegmentAsync(wrong);
         Assert.Equal(sound, cluster.DiskOf(wrong).ReadAll(path));
     }
 

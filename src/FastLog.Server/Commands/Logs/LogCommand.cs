@@ -1,6 +1,7 @@
 using System.CommandLine;
 using FastLog.Server.Commands.Output;
 using FastLog.Storage;
+using FastLog.Storage.Inspection;
 
 namespace FastLog.Server.Commands;
 
@@ -62,13 +63,21 @@ internal static class LogCommand
             using var stream = new StandardOutput();
             var output = new OutputBuffer(stream);
             using DumpOutput lines = parsed.GetValue(json) ? new JsonDumpOutput(output) : new TextDumpOutput(output);
+            var (files, path) = (new PosixFileSystem(), parsed.GetRequiredValue(directory));
             try
             {
-                new LogDump(new PosixFileSystem(), options, lines, cancellationToken).Run(parsed.GetRequiredValue(directory));
+                new LogDump(files, options, lines, cancellationToken).Run(path);
             }
             finally
             {
                 output.Flush();
+            }
+
+            if (LogVerifier.MayLackJournalRecords(files, path))
+            {
+                Console.Error.WriteLine(
+                    "fastlog: the newest records may be only in the commit journal, because the broker runs or has "
+                    + "crashed. The segments have all of them after a clean stop.");
             }
 
             return Task.FromResult(0);

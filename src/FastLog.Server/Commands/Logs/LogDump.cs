@@ -169,6 +169,15 @@ internal sealed class LogDump(PosixFileSystem files, LogDumpOptions options, Dum
                 return false;
             }
 
+            if (batches.IsAtPadding)
+            {
+                output.Begin("padding");
+                output.Add("position", batches.NextPosition);
+                output.Add("size", batches.SizeInBytes - batches.NextPosition);
+                output.End();
+                return false;
+            }
+
             output.Begin("broken");
             output.Add("position", batches.NextPosition);
             output.Add("problem", batches.Problem);
