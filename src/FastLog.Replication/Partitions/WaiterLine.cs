@@ -54,6 +54,7 @@ internal sealed class WaiterLine(Partition partition)
             {
                 return false;
             }
+
             failure = _failure;
             if (failure == ErrorCode.None)
             {
@@ -61,6 +62,7 @@ internal sealed class WaiterLine(Partition partition)
                 return true;
             }
         }
+
         waiter.OnPartitionFailed(partition, failure);
         return true;
     }
@@ -84,8 +86,10 @@ internal sealed class WaiterLine(Partition partition)
             {
                 return removed;
             }
+
             call = _callsStarted;
         }
+
         WaitForCall(waiter, call);
         return removed;
     }
@@ -191,6 +195,7 @@ internal sealed class WaiterLine(Partition partition)
                     return;
                 }
             }
+
             spin.SpinOnce();
         }
     }
