@@ -12,15 +12,17 @@ public sealed class DamagedRecordsTests
     private const string Folder = "/data/t-0";
     private const string Registry = "schema.registry.listeners=http://127.0.0.1:0";
 
+    // For damage right after a write: a broker would still have those records in memory, and read them there.
+    private const string ReadsFiles = "log.append.buffer.bytes=0";
+
     [Theory]
     [InlineData("Restore the segment from a backup", RecordsCount)]
     [InlineData("'fastlog cluster skip-damage", RecordsCount - 1)]
     public async Task No_whole_copy_is_left(string advice, int recordsCount)
     {
-        await using var cluster = new OperatedCluster(1);
+        await using var cluster = new OperatedCluster(1, ReadsFiles);
         await cluster.StartAsync(1);
         await cluster.WriteAsync(1);
-        await cluster.UntilInSegmentAsync(1);
         var backup = cluster.DiskOf(1).ReadAll($"{Folder}/{FirstSegment}");
         cluster.Damage(1, Folder);
         await cluster.RunAsync("cluster verify", exitCode: 1);
@@ -83,10 +85,9 @@ public sealed class DamagedRecordsTests
     [InlineData(2)]
     public async Task Two_replicas_differ(int wrong)
     {
-        await using var cluster = new OperatedCluster(1);
+        await using var cluster = new OperatedCluster(1, ReadsFiles);
         await cluster.StartAsync(1, 2);
         await cluster.WriteAsync(1, 2);
-        await cluster.UntilInSegmentAsync(wrong);
         var path = $"{Folder}/{FirstSegment}";
         var sound = cluster.DiskOf(wrong).ReadAll(path);
         byte[] bytes = [.. sound];
@@ -102,7 +103,6 @@ public sealed class DamagedRecordsTests
         await cluster.RunAsync("cluster verify");
 
         await cluster.UntilHealthyAsync();
-        await cluster.UntilInSegmentAsync(wrong);
         Assert.Equal(sound, cluster.DiskOf(wrong).ReadAll(path));
     }
 

@@ -74,12 +74,6 @@ internal sealed class OperatedCluster(int votersCount, params string[] propertie
         }
     }
 
-    /// <summary>Waits until the segment of "t" has all records, which it gets a moment after they are acknowledged.
-    /// </summary>
-    public Task UntilInSegmentAsync(int id) => Wait.UntilAsync(() =>
-        NodeOf(id).Replicas.FindReadable("t", 0)?.Log is { LogEndOffset: RecordsCount } log
-        && DiskOf(id).FileLength($"{log.DirectoryPath}/{FirstSegment}") == log.SizeInBytes);
-
     /// <summary>The folder on node 1 of the one partition of a topic that has records.</summary>
     public string FolderOf(string topic) => NodeOf(1).LogDirectories[0].Logs
         .Single(log => log.Partition.Topic == topic && log.LogEndOffset > 0).DirectoryPath;
