@@ -164,7 +164,8 @@ public readonly struct BatchAdmission
         if (header.BaseOffset != 0)
             return new(AppendError.InvalidRecord, "The base offset of a producer's batch must be 0.");
         if (header.HasProducerId && (header.BaseSequence < 0 || header.ProducerEpoch < 0))
-            return new(AppendError.InvalidRecord, "A batch with a producer id needs a producer epoch and a base sequence.");
+            return new(
+                AppendError.InvalidRecord, "A batch with a producer id needs a producer epoch and a base sequence.");
         if (header.IsTransactional && !header.HasProducerId)
             return new(AppendError.InvalidRecord, "A transactional batch needs a producer id.");
         if (header.HasDeleteHorizon)
