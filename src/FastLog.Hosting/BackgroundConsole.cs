@@ -129,7 +129,7 @@ internal sealed class BackgroundConsole : IAsyncDisposable
     {
         var report = metrics.CheckHealth();
         return new HealthAnswer(
-            report.Status != HealthStatus.Failed, report.Ready, new { report.Status, report.Ready }, report)
+            report.Status != HealthStatus.Failed, report.Ready, HealthJson.SummaryOf(report), HealthJson.Of(report))
         {
             IsInSync = report.IsInSync(),
             IsServing = report.IsServing(),

@@ -71,5 +71,5 @@ public sealed class ReleasedKeysTests
     }
 
     private static JsonNode Json(params ScenarioResult[] results) =>
-        JsonNode.Parse(ResultJson.Write(Whole(results), isIndented: false))!;
+        JsonNode.Parse(ReportJson.Write(Whole(results), isIndented: false))!;
 }

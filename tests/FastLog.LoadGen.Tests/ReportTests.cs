@@ -112,7 +112,7 @@ public sealed class ReportTests
     [Fact]
     public void Results_are_json_with_medians_and_verdicts()
     {
-        using JsonDocument json = JsonDocument.Parse(ResultJson.Write(Sample(), isIndented: true));
+        using JsonDocument json = JsonDocument.Parse(ReportJson.Write(Sample(), isIndented: true));
         JsonElement first = json.RootElement.GetProperty("results")[0].GetProperty("cases")[0];
         Assert.Equal(1_000_000, first.GetProperty("medianByFigure").GetProperty("RecordsPerSecond").GetDouble());
         Assert.Equal(6, json.RootElement.GetProperty("verdicts").GetArrayLength());

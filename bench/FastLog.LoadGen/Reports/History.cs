@@ -17,7 +17,7 @@ internal static class History
         MaxMs, ResidentMegabytes, StartSeconds, FailedRequests, LedAgainSeconds, OthersCpuShare,
     ];
 
-    public static string LineOf(BenchResult whole) => ResultJson.Write(
+    public static string LineOf(BenchResult whole) => ReportJson.Write(
         new { whole.Date, whole.Commit, whole.Command, whole.Machine, Scenarios = whole.Rows.Select(EntryOf) },
         isIndented: false);
 

@@ -16,7 +16,7 @@ internal sealed record PublishedChart(int CpusCount, IReadOnlyList<BarGroup> Gro
     /// <summary>Keeps the bars in a report's folder, and draws all reports with as many cores again.</summary>
     public void Publish(string folder)
     {
-        File.WriteAllText(Path.Combine(folder, BarsName), ResultJson.Write(this, isIndented: true) + "\n");
+        File.WriteAllText(Path.Combine(folder, BarsName), ReportJson.Write(this, isIndented: true) + "\n");
         var parent = Path.GetDirectoryName(folder)!;
         var groups = Directory.EnumerateDirectories(parent).Order(StringComparer.Ordinal)
             .Select(report => Path.Combine(report, BarsName))

@@ -31,7 +31,7 @@ internal static class ReportFolder
         var charts = new ReportCharts(whole, File.Exists(history) ? File.ReadAllLines(history) : []);
         var files = charts.Draw();
         files["report.md"] = new Report(whole).Page(files.Keys.Where(chart => files[chart] is not null));
-        files["results.json"] = ResultJson.Write(whole, isIndented: true) + "\n";
+        files["results.json"] = ReportJson.Write(whole, isIndented: true) + "\n";
         foreach (var path in Directory.EnumerateFiles(bench.RawFolder))
         {
             files[$"raw/{Path.GetFileName(path)}"] = File.ReadAllText(path);

@@ -34,7 +34,7 @@ internal sealed class ApiGate(ConsoleNode node, SessionTable sessions, ILogger l
             }
 
             response.StatusCode = status;
-            await response.WriteAsJsonAsync(error);
+            await response.WriteAsJsonAsync(error, ApiJson.OptionsOf(context).GetTypeInfo<ApiError>());
         }
     }
 

@@ -34,7 +34,7 @@ internal sealed class ApiHost : IAsyncDisposable
             .Configure<RouteHandlerOptions>(options => options.ThrowOnBadRequest = true)
             .ConfigureHttpJsonOptions(options =>
             {
-                options.SerializerOptions.Converters.Add(new JsonStringEnumConverter(allowIntegerValues: false));
+                ApiJson.UseIn(options.SerializerOptions);
                 options.SerializerOptions.NumberHandling = JsonNumberHandling.Strict;
                 options.SerializerOptions.RespectNullableAnnotations = true;
                 options.SerializerOptions.RespectRequiredConstructorParameters = true;
@@ -50,6 +50,7 @@ internal sealed class ApiHost : IAsyncDisposable
         _application = builder.Build();
         _application.Use(new ApiGate(node, sessions, logger).ServeAsync);
         _application.Use(StrictChanges.CheckAsync);
+        _application.Use(QueryParameters.CheckAsync);
         _application.MapOpenApi("/api").AllowAnonymous();
         if (node.Config.SignOn is { } signOn)
         {

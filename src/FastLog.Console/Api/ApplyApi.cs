@@ -1,6 +1,7 @@
 using FastLog.Operations.Teams;
 using FastLog.WebConsole.Sessions;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Routing;
 
 namespace FastLog.WebConsole.Api;
@@ -29,7 +30,7 @@ internal static class ApplyApi
     /// <summary>Writes a file of the topics with a prefix, and of the ACLs and quotas of a user. Both may be repeated;
     /// without either, the file has everything.</summary>
     public static async Task<ExportedFile> ExportAsync(
-        Session session, string[] prefix, string[] user, CancellationToken cancellationToken)
+        Session session, [FromQuery] string[] prefix, [FromQuery] string[] user, CancellationToken cancellationToken)
     {
         var export = await TeamExport.ReadAsync(session.Admin, prefix, user, cancellationToken);
         return new(export.File.ToYaml(), export.Omissions);

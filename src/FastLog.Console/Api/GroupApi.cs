@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using FastLog.Client;
 using FastLog.Operations;
@@ -73,9 +74,9 @@ internal sealed record ResetQuery(
     [property: Description("earliest, latest, time, offset or shift.")]
     string To,
     [property: Description($"The offset, the number to shift by, or the time: ms since 1970, {TimeText.Forms}.")]
-    string? At = null,
+    [AllowNull][property: AllowNull, MaybeNull] string At = null,
     [property: Description("Only this topic; otherwise all that the group has committed for.")]
-    string? Topic = null,
+    [AllowNull][property: AllowNull, MaybeNull] string Topic = null,
     [property: Description("Only this partition of the topic.")]
     int? Partition = null);
 

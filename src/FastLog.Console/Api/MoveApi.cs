@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using FastLog.Client;
 using FastLog.Operations;
 using FastLog.Operations.Moves;
@@ -16,7 +17,7 @@ internal sealed record PlanQuery(
     [property: Description("balance, drain (a broker), leaders (the preferred ones), partition, topic, or undo.")]
     string Plan,
     int? Broker = null,
-    string? Topic = null,
+    [AllowNull][property: AllowNull, MaybeNull] string Topic = null,
     int? Partition = null,
     [property: Description("The partition's brokers, separated by commas. The first one will lead.")]
     string Replicas = "",

@@ -66,7 +66,7 @@ internal static class RecordApi
 
         async Task SendAsync(ScanStep step)
         {
-            await JsonSerializer.SerializeAsync(response.Body, step, JsonSerializerOptions.Web, stop.Token);
+            await JsonSerializer.SerializeAsync(response.Body, step, RecordJson.Default.ScanStep, stop.Token);
             await response.WriteAsync("\n", stop.Token);
         }
     }

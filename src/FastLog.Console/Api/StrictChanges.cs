@@ -36,12 +36,7 @@ internal static class StrictChanges
 
     private static void CheckQuery(IQueryCollection query, RouteEndpoint route)
     {
-        var known = route.Metadata.GetOrderedMetadata<IParameterBindingMetadata>()
-            .Where(parameter => parameter.HasTryParse && route.RoutePattern.GetParameter(parameter.Name) is null)
-            .ToDictionary(
-                parameter => JsonNamingPolicy.CamelCase.ConvertName(parameter.Name),
-                parameter => parameter.ParameterInfo.ParameterType,
-                StringComparer.OrdinalIgnoreCase);
+        var known = QueryParameters.Of(route);
         foreach (var (name, values) in query)
         {
             ApiException.Require(
@@ -60,7 +55,8 @@ internal static class StrictChanges
 
     private static async Task CheckChoicesAsync(HttpRequest request, Type body)
     {
-        var choices = body.GetProperties().Where(property => property.PropertyType.IsEnum).ToList();
+        var json = ApiJson.OptionsOf(request.HttpContext);
+        var choices = json.GetTypeInfo(body).Properties.Where(property => property.PropertyType.IsEnum).ToList();
         if (choices.Count == 0 || !request.HasJsonContentType())
         {
             return;
@@ -70,7 +66,7 @@ internal static class StrictChanges
         request.EnableBuffering(bufferThreshold: int.MaxValue);
         try
         {
-            var fields = await request.ReadFromJsonAsync<Dictionary<string, JsonElement>>() ?? [];
+            var fields = await request.ReadFromJsonAsync(json.GetTypeInfo<Dictionary<string, JsonElement>>()) ?? [];
             foreach (var (name, value) in fields)
             {
                 if (choices.Find(one => one.Name.Equals(name, StringComparison.OrdinalIgnoreCase)) is { } choice)

@@ -19,7 +19,7 @@ internal sealed record RecordExport(
 
     public static RecordExport Of(string format) => format switch
     {
-        "jsonl" => new(JsonLines, "", Json, note => Json(new { Error = note })),
+        "jsonl" => new(JsonLines, "", Json, note => Json(new ExportNote(note))),
         "csv" => new(
             "text/csv; charset=utf-8",
             // Without the byte-order mark, Excel reads the file in the system's code page.
@@ -29,7 +29,8 @@ internal sealed record RecordExport(
         _ => throw new FormatException("'format' must be jsonl or csv."),
     };
 
-    private static string Json<T>(T line) => JsonSerializer.Serialize(line, JsonSerializerOptions.Web) + "\n";
+    private static string Json<T>(T line) =>
+        JsonSerializer.Serialize(line, RecordJson.Default.Options.GetTypeInfo<T>()) + "\n";
 
     private static string CsvOf(ShownRecord record)
     {

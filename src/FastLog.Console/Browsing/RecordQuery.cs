@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using FastLog.Operations;
 using FastLog.WebConsole.Api;
@@ -6,34 +7,35 @@ using FastLog.WebConsole.Api;
 namespace FastLog.WebConsole.Browsing;
 
 /// <summary>Which records of a topic are asked for.</summary>
+/// <remarks>ASP.NET Core's generator of routes cannot compile a parameter of the type <c>string?</c> here.</remarks>
 internal sealed record RecordQuery(
     string Topic,
     [property: Description(
         "newest, oldest, offset, time, or tail for what is written from now on. Unless it is given, a search begins "
         + "at the oldest record, and a page at the newest.")]
-    string? From = null,
+    [AllowNull][property: AllowNull, MaybeNull] string From = null,
     [property: Description("The offset or the time to begin at.")]
-    string? At = null,
+    [AllowNull][property: AllowNull, MaybeNull] string At = null,
     [property: Description($"The time before which records are left out: ms since 1970, {TimeText.Forms}.")]
-    string? Since = null,
+    [AllowNull][property: AllowNull, MaybeNull] string Since = null,
     [property: Description("The time from which on records are left out.")]
-    string? Until = null,
+    [AllowNull][property: AllowNull, MaybeNull] string Until = null,
     [property: Description(
         "Whether a partition ends at its first record that is too new for 'until'. This is faster, and misses older "
         + "records that were written after that one.")]
     bool StopEarly = false,
     int? Partition = null,
     [property: Description("Text that a record must contain, or with 'field' the value that the field must have.")]
-    string? Search = null,
+    [AllowNull][property: AllowNull, MaybeNull] string Search = null,
     [property: Description("A path in JSON, as customer.id, or a header's name. Alone it finds records that have it.")]
-    string? Field = null,
+    [AllowNull][property: AllowNull, MaybeNull] string Field = null,
     bool IgnoreCase = false,
     [property: Description("Where to search: any, key, value or header.")]
     string In = "any",
     [property: Description("Whether open and aborted transactions are left out.")]
     bool Committed = true,
     [property: Description("The 'next' value of the previous page.")]
-    string? Cursor = null,
+    [AllowNull][property: AllowNull, MaybeNull] string Cursor = null,
     int Limit = 50)
 {
     public const int LimitMax = 500;

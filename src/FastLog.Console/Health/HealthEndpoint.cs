@@ -1,6 +1,3 @@
-using System.Text.Encodings.Web;
-using System.Text.Json;
-using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http;
 
 namespace FastLog.WebConsole.Health;
@@ -8,9 +5,9 @@ namespace FastLog.WebConsole.Health;
 /// <summary>What a node says of its health.</summary>
 /// <param name="IsHealthy">Whether no check failed.</param>
 /// <param name="IsReady">Whether clients can be sent to it.</param>
-/// <param name="Summary">The document that everybody may read.</param>
+/// <param name="Summary">The JSON document that everybody may read.</param>
 /// <param name="Details">The document with the reasons, which name directories and topics.</param>
-public sealed record HealthAnswer(bool IsHealthy, bool IsReady, object Summary, object Details)
+public sealed record HealthAnswer(bool IsHealthy, bool IsReady, string Summary, string Details)
 {
     /// <summary>Whether it is ready and all its replicas are in sync.</summary>
     public bool IsInSync { get; init; }
@@ -32,14 +29,6 @@ public sealed class HealthEndpoint(Func<HealthAnswer> check)
     internal const string InSyncPath = "/in-sync";
 
     private const string HealthPath = "/health";
-
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
-    {
-        WriteIndented = true,
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-        Converters = { new JsonStringEnumConverter(JsonNamingPolicy.CamelCase) },
-    };
 
     // Only the first time counts: later, one slow leader can make all its followers lag at once.
     private volatile bool _hasCaughtUp;
@@ -71,7 +60,6 @@ public sealed class HealthEndpoint(Func<HealthAnswer> check)
         response.StatusCode = passed ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
         response.ContentType = "application/json; charset=utf-8";
         response.Headers.CacheControl = "no-store";
-        var document = withDetails ? answer.Details : answer.Summary;
-        return response.WriteAsync(JsonSerializer.Serialize(document, Json) + "\n");
+        return response.WriteAsync((withDetails ? answer.Details : answer.Summary) + "\n");
     }
 }

@@ -78,7 +78,7 @@ internal sealed class CatalogRoutes(string ownNamespace, OwnCatalog? catalog, Ht
             {
                 if (user is null || await FindAsync(name, isAsked: false, cancellation) is not null)
                 {
-                    tables.Add(new JsonObject { ["namespace"] = Levels(), ["name"] = name });
+                    tables.Add((JsonNode)new JsonObject { ["namespace"] = Levels(), ["name"] = name });
                 }
             }
             catch (IOException e)

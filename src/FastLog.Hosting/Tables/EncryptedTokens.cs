@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using FastLog.Iceberg.Catalogs;
 using FastLog.Iceberg.State;
 
@@ -22,7 +23,7 @@ internal sealed class EncryptedTokens(Func<Task<OwnCatalog?>> findCatalogAsync, 
     public async Task<string> IssueAsync(string name, string password, CancellationToken cancellation)
     {
         var login = new Login(name, password, NowSeconds + CatalogTokens.LifetimeSeconds);
-        var plain = JsonSerializer.SerializeToUtf8Bytes(login);
+        var plain = JsonSerializer.SerializeToUtf8Bytes(login, LoginJson.Default.Login);
         using var cipher = new AesGcm(await _keys.ChooseAsync(cancellation), TagBytes);
         var token = RandomNumberGenerator.GetBytes(HeadBytes + plain.Length);
         cipher.Encrypt(token.AsSpan(0, NonceBytes), plain, token.AsSpan(HeadBytes), token.AsSpan(NonceBytes, TagBytes));
@@ -49,7 +50,7 @@ internal sealed class EncryptedTokens(Func<Task<OwnCatalog?>> findCatalogAsync, 
             using var cipher = new AesGcm(key, TagBytes);
             var plain = new byte[token.Length - HeadBytes];
             cipher.Decrypt(token[..NonceBytes], token[HeadBytes..], token[NonceBytes..HeadBytes], plain);
-            return JsonSerializer.Deserialize<Login>(plain);
+            return JsonSerializer.Deserialize(plain, LoginJson.Default.Login);
         }
         catch (Exception e) when (e is CryptographicException or JsonException)
         {
@@ -57,5 +58,8 @@ internal sealed class EncryptedTokens(Func<Task<OwnCatalog?>> findCatalogAsync, 
         }
     }
 
-    private sealed record Login(string? Name, string? Password, long ExpiresSeconds);
+    internal sealed record Login(string? Name, string? Password, long ExpiresSeconds);
 }
+
+[JsonSerializable(typeof(EncryptedTokens.Login))]
+internal sealed partial class LoginJson : JsonSerializerContext;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
 
 namespace FastLog.Iceberg.State;
 
@@ -20,15 +19,6 @@ public sealed record LedgerRecord(string Key, byte[]? Value)
 
     // Earlier releases skip a definition of this version. They would otherwise write its table without its options.
     private const int OptionsVersion = 2;
-
-    private static readonly JsonSerializerOptions Json = new()
-    {
-        PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
-        IgnoreReadOnlyProperties = true,
-        Converters = { new JsonStringEnumConverter(JsonNamingPolicy.CamelCase, allowIntegerValues: false) },
-    };
 
     public bool HasLaterFormat => Parse<JsonElement>() is { Version: > FormatVersion };
 
@@ -68,19 +58,17 @@ public sealed record LedgerRecord(string Key, byte[]? Value)
         Parse<TableDefinition>() is { Version: FormatVersion or OptionsVersion } read ? read.Value : null;
 
     private static LedgerRecord Of<T>(string key, T value, int version = FormatVersion) =>
-        new(key, JsonSerializer.SerializeToUtf8Bytes(new Versioned<T>(version, value), Json));
+        new(key, JsonSerializer.SerializeToUtf8Bytes(new(version, value), LedgerJson.Of<T>()));
 
     private Versioned<T>? Parse<T>()
     {
         try
         {
-            return Value is null ? null : JsonSerializer.Deserialize<Versioned<T>>(Value, Json);
+            return Value is null ? null : JsonSerializer.Deserialize(Value, LedgerJson.Of<T>());
         }
         catch (JsonException)
         {
             return null;
         }
     }
-
-    private sealed record Versioned<T>(int Version, T Value);
 }

@@ -18,20 +18,13 @@ public static class Misfits
     private const long WindowValues = 1_000;
     private const int Digits = 4;
 
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
-    {
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
-        Converters = { new JsonStringEnumConverter(JsonNamingPolicy.CamelCase, allowIntegerValues: false) },
-    };
-
     /// <summary>Only reports need them, so counting starts again if they cannot be read.</summary>
     public static IReadOnlyList<Misfit> Of(TableMetadata table)
     {
         try
         {
             return table.Properties.TryGetValue(Key, out var text)
-                ? [.. JsonSerializer.Deserialize<Misfit?[]>(text, Json)?.OfType<Misfit>() ?? []]
+                ? [.. JsonSerializer.Deserialize(text, MisfitJson.Default.ListMisfit)?.OfType<Misfit>() ?? []]
                 : [];
         }
         catch (JsonException)
@@ -45,9 +38,10 @@ public static class Misfits
     {
         var stored = Of(table);
         var next = After(stored, counted, nowMs);
+        var text = JsonSerializer.Serialize(next, MisfitJson.Default.ListMisfit);
         return next.SequenceEqual(stored)
             ? change
-            : change.WithProperties(new Dictionary<string, string> { [Key] = JsonSerializer.Serialize(next, Json) });
+            : change.WithProperties(new Dictionary<string, string> { [Key] = text });
     }
 
     /// <summary>The frequent ones come first, and then the latest, so that old ones yield to new ones.</summary>
@@ -76,3 +70,11 @@ public static class Misfits
         };
     }
 }
+
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true,
+    Converters = [typeof(StoredEnum<MisfitCause>)])]
+[JsonSerializable(typeof(List<Misfit>))]
+internal sealed partial class MisfitJson : JsonSerializerContext;

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using FastLog.Iceberg.Format;
 using FastLog.Iceberg.Status;
 
@@ -17,12 +18,6 @@ public sealed record TableProgress(string ClusterId, string Topic, string TopicI
     private const string Forgotten = "forgotten";
     private const int CurrentVersion = 1;
     private const int HistoryCountMax = 16;
-
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
-    {
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
-    };
 
     public int Version { get; init; } = CurrentVersion;
 
@@ -147,13 +142,14 @@ public sealed record TableProgress(string ClusterId, string Topic, string TopicI
         CommittedMs = Math.Max(nowMs, CommittedMs + 1),
     };
 
-    public string ToJson() => JsonSerializer.Serialize(this, Json);
+    public string ToJson() => JsonSerializer.Serialize(this, ProgressJson.Default.TableProgress);
 
     private static TableProgress Parse(string text)
     {
         try
         {
-            return JsonSerializer.Deserialize<TableProgress>(text, Json) is { Version: CurrentVersion } progress
+            var progress = JsonSerializer.Deserialize(text, ProgressJson.Default.TableProgress);
+            return progress is { Version: CurrentVersion }
                 ? progress
                 : throw new InvalidDataException($"a newer release has written the table's {Key}");
         }
@@ -177,3 +173,8 @@ public sealed record TableProgress(string ClusterId, string Topic, string TopicI
         string? KeptOf(string id) => table.Properties.GetValueOrDefault(FormerKeyPrefix + id);
     }
 }
+
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(TableProgress))]
+internal sealed partial class ProgressJson : JsonSerializerContext;

@@ -12,8 +12,9 @@ internal sealed record LocalSummary(BareDisk Disk, LocalLimit Limit, HalfRate Ha
 /// <param name="FileSystem">Such as ext4; null if unknown.</param>
 /// <param name="MegabytesPerSecond">The rate of large writes, each of which is synced.</param>
 /// <param name="SyncMs">The median time to sync a small append.</param>
-internal sealed record BareDisk(string? FileSystem, double MegabytesPerSecond, double SyncMs)
+public sealed record BareDisk(string? FileSystem, double MegabytesPerSecond, double SyncMs)
 {
+    /// <summary>Whether the files lie in memory, so that a sync costs nothing.</summary>
     public bool IsMemory => FileSystem is "tmpfs" or "ramfs";
 }
 
@@ -35,4 +36,4 @@ internal sealed record HalfRate(double OfferedRecordsPerSecond, LatencySummary A
 }
 
 /// <summary>From when bytes were due until they were synced.</summary>
-internal sealed record DiskLatency(double MegabytesPerSecond, double P50Ms, double P99Ms);
+public sealed record DiskLatency(double MegabytesPerSecond, double P50Ms, double P99Ms);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using FastLog.Load.Loads;
 using FastLog.Load.Results;
 
@@ -52,20 +53,22 @@ internal static class NodesProcess
 
         async Task<LoadResult> LoadAsync()
         {
-            var nodes = await ReadAsync<StartedNodes>("they were ready").ConfigureAwait(false);
+            var nodes = await ReadAsync(NodesJson.Default.StartedNodes, "they were ready").ConfigureAwait(false);
             return await load(nodes, MeasureDiskAsync, stopping.Token).ConfigureAwait(false);
         }
 
         async Task<DiskLatency> MeasureDiskAsync(double megabytesPerSecond, TimeSpan time)
         {
-            var question = new { MegabytesPerSecond = megabytesPerSecond, TimeMs = (int)time.TotalMilliseconds };
-            await process.StandardInput.WriteLineAsync(JsonSerializer.Serialize(question)).ConfigureAwait(false);
-            return await ReadAsync<DiskLatency>("the disk was measured").ConfigureAwait(false);
+            var question = new DiskQuestion(megabytesPerSecond, (int)time.TotalMilliseconds);
+            var line = JsonSerializer.Serialize(question, NodesJson.Default.DiskQuestion);
+            await process.StandardInput.WriteLineAsync(line).ConfigureAwait(false);
+            return await ReadAsync(NodesJson.Default.DiskLatency, "the disk was measured").ConfigureAwait(false);
         }
 
-        async Task<T> ReadAsync<T>(string awaited) => JsonSerializer.Deserialize<T>(
+        async Task<T> ReadAsync<T>(JsonTypeInfo<T> type, string awaited) => JsonSerializer.Deserialize(
             await process.StandardOutput.ReadLineAsync(stopping.Token).ConfigureAwait(false)
-                ?? throw new LoadFailedException($"the nodes were stopped before {awaited}"))!;
+                ?? throw new LoadFailedException($"the nodes were stopped before {awaited}"),
+            type)!;
     }
 
     private static ProcessStartInfo StartOf(LocalSettings settings, int partitionsCount)

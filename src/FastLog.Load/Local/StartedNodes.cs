@@ -1,7 +1,7 @@
 namespace FastLog.Load.Local;
 
 /// <summary>What <see cref="NodesProcess"/> reads, as one line of JSON, once the nodes are ready.</summary>
-internal sealed record StartedNodes(
+public sealed record StartedNodes(
     string BootstrapServers,
     int[] ProcessIds,
     string Folder,

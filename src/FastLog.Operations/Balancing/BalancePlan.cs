@@ -52,19 +52,12 @@ public sealed record BalancePlan(
     long ThrottleBytesPerSecond,
     IReadOnlyList<int> ThrottledBrokers)
 {
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
-    {
-        Converters = { new JsonStringEnumConverter() },
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
-    };
-
     /// <summary>Reads a stored plan; null for none, and for a text that somebody else has written.</summary>
     public static BalancePlan? Parse(string? text)
     {
         try
         {
-            return text is not null && JsonSerializer.Deserialize<BalancePlan>(text, Json) is { } plan
+            return text is not null && JsonSerializer.Deserialize(text, PlanJson.Default.BalancePlan) is { } plan
                 && plan.ThrottleBytesPerSecond > 0 && plan.Moves.All(move => move is { To.Count: > 0 })
                 && plan.Moves.DistinctBy(move => move.Partition).Count() == plan.Moves.Count
                 ? plan
@@ -77,5 +70,13 @@ public sealed record BalancePlan(
     }
 
     /// <summary>The text to store.</summary>
-    public string ToJson() => JsonSerializer.Serialize(this, Json);
+    public string ToJson() => JsonSerializer.Serialize(this, PlanJson.Default.BalancePlan);
 }
+
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web,
+    UseStringEnumConverter = true,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(BalancePlan))]
+internal sealed partial class PlanJson : JsonSerializerContext;

@@ -49,12 +49,12 @@ public sealed record MirrorSettings
 
     /// <summary>The settings in a mirror's notes. A mirror without any follows nothing but its records.</summary>
     public static MirrorSettings In(IReadOnlyDictionary<string, string> notes) => notes.TryGetValue(Note, out var json)
-        ? JsonSerializer.Deserialize<MirrorSettings>(json, JsonSerializerOptions.Web)!
+        ? JsonSerializer.Deserialize(json, SettingsJson.Default.MirrorSettings)!
         : new MirrorSettings { Topics = "", Groups = false, Acls = false };
 
     /// <summary>The note that holds them.</summary>
     public KeyValuePair<string, string?> ToNote() =>
-        new(Note, JsonSerializer.Serialize(this, JsonSerializerOptions.Web));
+        new(Note, JsonSerializer.Serialize(this, SettingsJson.Default.MirrorSettings));
 
     /// <summary>Tries both patterns.</summary>
     /// <exception cref="FormatException">One of them is no regular expression.</exception>
@@ -87,3 +87,7 @@ public sealed record MirrorSettings
         }
     }
 }
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(MirrorSettings))]
+internal sealed partial class SettingsJson : JsonSerializerContext;

@@ -61,11 +61,11 @@ public sealed record TeamFile
             .OrderBy(same => same.Key.Principal, StringComparer.Ordinal)
             .ThenBy(same => same.Key.ToString(), StringComparer.Ordinal);
         var quotas = Quotas.OrderBy(quota => NameOf(quota.Entity), StringComparer.Ordinal);
-        return JsonSerializer.SerializeToElement(Fields(
+        return JsonElement.Parse(Fields(
             ("topics", List(Topics.OrderBy(topic => topic.Name, StringComparer.Ordinal).Select(Write))),
             ("brokerConfigs", Map(BrokerConfigs, value => value)),
             ("acls", List(acls.Select(Write))),
-            ("quotas", List(quotas.Select(Write)))));
+            ("quotas", List(quotas.Select(Write)))).ToJsonString());
     }
 
     /// <summary>The same as YAML.</summary>

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization;
 
 namespace FastLog.Operations.Usage;
@@ -37,12 +38,13 @@ public enum UsageOrder
 /// <param name="Seconds">The rates cover so many seconds, and up to five more. At most 60.</param>
 /// <param name="Topic">Only the traffic of this topic.</param>
 /// <param name="User">Only the traffic of this user.</param>
+/// <remarks>ASP.NET Core's generator of routes cannot compile a parameter of the type <c>string?</c> here.</remarks>
 public sealed record UsageQuery(
     UsageGrouping By = UsageGrouping.Topic,
     UsageOrder Sort = UsageOrder.Bytes,
     int Seconds = 10,
-    string? Topic = null,
-    string? User = null);
+    [AllowNull][property: AllowNull, MaybeNull] string Topic = null,
+    [AllowNull][property: AllowNull, MaybeNull] string User = null);
 
 /// <summary>The present load of a topic, a partition, a user or a client. A null rate is unknown.</summary>
 public sealed record UsageRow

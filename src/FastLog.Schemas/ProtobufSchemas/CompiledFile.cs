@@ -39,7 +39,9 @@ internal sealed class CompiledFile
     private static byte[] Serialize(FileDescriptorProto file)
     {
         using var bytes = new MemoryStream();
-        ProtoBuf.Serializer.Serialize(bytes, file);
+
+        // The library's usual serializer makes its code at run time, which a native executable cannot do.
+        FileDescriptorSet.Serializer.Serialize(bytes, file);
         return bytes.ToArray();
     }
 

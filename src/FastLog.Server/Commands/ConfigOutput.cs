@@ -21,7 +21,7 @@ internal static class ConfigOutput
     public static void Describe(
         ConfigResourceType type, string name, IReadOnlyList<ConfigEntry> configs, bool isJson, TextWriter? writer = null) =>
         CommandOutput.Write(
-            new DescribedDocument(
+            new ConfigsDocument(
                 type,
                 name,
                 [
@@ -102,9 +102,9 @@ internal static class ConfigOutput
         string.Join(' ', new[] { config.IsReadOnly ? "read-only" : "", config.IsSensitive ? "sensitive" : "" }
             .Where(flag => flag.Length > 0));
 
-    private sealed record DescribedDocument(ConfigResourceType Type, string Name, IReadOnlyList<ConfigDocument> Configs);
+    internal sealed record ConfigsDocument(ConfigResourceType Type, string Name, IReadOnlyList<ConfigDocument> Configs);
 
-    private sealed record ConfigDocument(
+    internal sealed record ConfigDocument(
         string Name,
         string? Value,
         ConfigSource Source,

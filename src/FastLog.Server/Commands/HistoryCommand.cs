@@ -58,7 +58,7 @@ internal static class HistoryCommand
             };
             await using var admin = ClientCommand.Connect(parsed);
             var (changes, gaps) = await admin.DescribeHistoryAsync(filter, cancellationToken).ConfigureAwait(false);
-            var document = new Document([.. changes.Take(count).Reverse()], changes.Count > count, gaps);
+            var document = new HistoryDocument([.. changes.Take(count).Reverse()], changes.Count > count, gaps);
             CommandOutput.Write(document, parsed.GetValue(json), WriteForPeople);
         });
         return command;
@@ -67,7 +67,7 @@ internal static class HistoryCommand
     private static Option<string> Text(string name, string helpName, string description) =>
         new(name) { Description = description, HelpName = helpName };
 
-    private static void WriteForPeople(Document document, TextWriter writer)
+    private static void WriteForPeople(HistoryDocument document, TextWriter writer)
     {
         var table = new TextTable()
             .Text("TIME").Text("USER").Text("ADDRESS").Text("CLIENT").Text("CHANGE").Text("RESOURCE").Text("DETAILS");
@@ -104,6 +104,6 @@ internal static class HistoryCommand
     private static string Show(long timeMs) => DateTimeOffset.FromUnixTimeMilliseconds(timeMs)
         .ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
-    private sealed record Document(
+    internal sealed record HistoryDocument(
         IReadOnlyList<RecordedChange> Changes, bool HasOlder, IReadOnlyList<HistoryGap> Gaps);
 }

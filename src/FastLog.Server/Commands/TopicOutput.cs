@@ -180,14 +180,14 @@ internal static class TopicOutput
             : null;
     }
 
-    private static MirrorDocument ToDocument(MirrorStatus mirror) =>
+    private static CopyDocument ToDocument(MirrorStatus mirror) =>
         new(mirror.Name, mirror.State.ToString().ToLowerInvariant(), mirror.LagRecords, mirror.LagMs, mirror.Problems);
 
     private static int ReplicationFactor(TopicMetadata topic) => topic.Partitions.Max(partition => partition.Replicas.Count);
 
-    private sealed record CreatedDocument(string Name, string TopicId, int Partitions, int ReplicationFactor);
+    internal sealed record CreatedDocument(string Name, string TopicId, int Partitions, int ReplicationFactor);
 
-    private sealed record ListedDocument(
+    internal sealed record ListedDocument(
         string Name,
         string TopicId,
         int Partitions,
@@ -195,20 +195,20 @@ internal static class TopicOutput
         bool Internal,
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Mirror);
 
-    private sealed record MirrorDocument(
+    internal sealed record CopyDocument(
         string Name, string State, long? LagRecords, long? LagMs, IReadOnlyList<string> Problems);
 
-    private sealed record DescribedDocument(
+    internal sealed record DescribedDocument(
         string Name,
         string TopicId,
         int ReplicationFactor,
         IReadOnlyDictionary<string, string?> Configs,
         IReadOnlyList<PartitionDocument> Partitions,
         int PartitionsCount,
-        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] MirrorDocument? Mirror);
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] CopyDocument? Mirror);
 
     // Offsets are null where no leader answers.
-    private sealed record PartitionDocument(
+    internal sealed record PartitionDocument(
         int Partition,
         int Leader,
         int LeaderEpoch,

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using FastLog.Configs;
 using FastLog.Storage;
@@ -8,6 +9,11 @@ namespace FastLog.Tiering.Stores;
 /// <summary>Opens the store that a configuration names.</summary>
 public static class ObjectStores
 {
+    // These are found by name, so that a program gets a cloud's SDK only if it references that package. The compiler
+    // of the native executable follows the names only while they are constants.
+    private const string S3Store = "FastLog.Tiering.S3.S3Store, FastLog.Tiering.S3";
+    private const string AzureStore = "FastLog.Tiering.Azure.AzureStore, FastLog.Tiering.Azure";
+
     /// <summary>The store; null when tiered storage is off. Nothing is asked of it yet, so a store that is down does
     /// not stop a start.</summary>
     /// <param name="config">Names it.</param>
@@ -23,14 +29,17 @@ public static class ObjectStores
         StoreUrl url, S3Config s3, AzureConfig azure, IFileSystem files, Func<bool>? holdsHistory) => url switch
         {
             StoreUrl.Folder folder => new DirectoryStore(folder.Root, files, holdsHistory),
-            StoreUrl.Bucket bucket => OpenFromPackage("S3", bucket, s3),
-            StoreUrl.Container container => OpenFromPackage("Azure", container, azure),
+            StoreUrl.Bucket bucket => OpenFromPackage("S3", Type.GetType(S3Store), bucket, s3),
+            StoreUrl.Container container => OpenFromPackage("Azure", Type.GetType(AzureStore), container, azure),
             _ => throw new UnreachableException(),
         };
 
-    // Found by name, so that a program gets a cloud's SDK only if it references that package.
-    private static IObjectStore OpenFromPackage(string cloud, StoreUrl url, object config) =>
-        Type.GetType($"FastLog.Tiering.{cloud}.{cloud}Store, FastLog.Tiering.{cloud}") is { } store
+    private static IObjectStore OpenFromPackage(
+        string cloud,
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] Type? store,
+        StoreUrl url,
+        object config) =>
+        store is not null
             ? (IObjectStore)store.GetConstructors().Single()
                 .Invoke(BindingFlags.DoNotWrapExceptions, null, [url, config], null)
             : throw new ConfigException(

@@ -63,7 +63,7 @@ internal static class AclOutput
         table.WriteTo(to);
     }
 
-    private sealed record ListDocument(IReadOnlyList<AclBinding> Acls);
+    internal sealed record ListDocument(IReadOnlyList<AclBinding> Acls);
 
-    private sealed record ChangeDocument(IReadOnlyList<AclBinding> Acls, bool Executed);
+    internal sealed record ChangeDocument(IReadOnlyList<AclBinding> Acls, bool Executed);
 }

@@ -1,21 +1,19 @@
 using System.Buffers;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using FastLog.Load.Local;
 using FastLog.Server.Commands.Health;
 using FastLog.Storage;
 
 namespace FastLog.Server.Commands.Bench;
 
-/// <summary>What a disk does without a node, measured with the calls that a node makes.</summary>
-/// <param name="FileSystem">Such as ext4; null if unknown.</param>
-/// <param name="MegabytesPerSecond">The rate of large writes, each of which is synced.</param>
-/// <param name="SyncMs">The median time to sync a small append, as <c>doctor</c> measures it.</param>
-internal sealed record DiskFigures(string? FileSystem, double MegabytesPerSecond, double SyncMs)
+/// <summary>Measures what a disk does without a node, with the calls that a node makes.</summary>
+internal static class DiskFigures
 {
     private const int WriteBytes = 16 << 20;
     private const long FileBytesMax = 1 << 30;
 
-    public static DiskFigures Measure(string folder, TimeSpan time, CancellationToken cancellationToken)
+    public static BareDisk Measure(string folder, TimeSpan time, CancellationToken cancellationToken)
     {
         using var file = OpenProbe(folder);
         var syncsMs = Machine.MeasureSyncs(file).Order().ToList();

@@ -2,15 +2,16 @@ using System.Collections.Concurrent;
 using System.CommandLine;
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using FastLog.Load.Local;
 using FastLog.Server.Commands.Demo;
 using FastLog.Storage;
 
 namespace FastLog.Server.Commands.Bench;
 
 /// <summary>
-/// The process that owns the nodes and the folder of <c>fastlog bench local</c>. It prints one line of JSON when they
-/// are ready, which FastLog.Load reads as <c>StartedNodes</c>, and removes them when its standard input ends. It
-/// answers each line of that input, a <see cref="DiskQuestion"/>, with a line that has a <see cref="PacedDisk"/>.
+/// The process that owns the nodes and the folder of <c>fastlog bench local</c>. It prints <see cref="StartedNodes"/> as
+/// one line of JSON when they are ready, and removes them when its standard input ends. It answers each line of that
+/// input, a <see cref="DiskQuestion"/>, with a line that has a <see cref="DiskLatency"/>.
 /// </summary>
 internal static partial class LocalNodesCommand
 {
@@ -71,23 +72,22 @@ internal static partial class LocalNodesCommand
             Path.GetFileName(folder.FullName),
             [$"min.insync.replicas={(plan.NodesCount / 2) + 1}", .. plan.BrokerProperties]);
         await cluster.WaitUntilReadyAsync(stop).ConfigureAwait(false);
-        Console.WriteLine(JsonSerializer.Serialize(new
-        {
+        var started = new StartedNodes(
             cluster.BootstrapServers,
-            ProcessIds = cluster.Nodes.Select(node => node.ProcessId),
-            Folder = folder.FullName,
-            SpaceGigabytes = plan.Gigabytes,
-            Disk = disk,
-            plan.HalfRateRetentionBytes,
-        }));
+            [.. cluster.Nodes.Select(node => node.ProcessId)],
+            folder.FullName,
+            plan.Gigabytes,
+            disk,
+            plan.HalfRateRetentionBytes);
+        Console.WriteLine(JsonSerializer.Serialize(started, NodesJson.Default.StartedNodes));
         while (!stop.IsCancellationRequested)
         {
             SpaceGuard.Enforce(folder.FullName, plan);
             if (questions.TryDequeue(out var line))
             {
-                var (rate, timeMs) = JsonSerializer.Deserialize<DiskQuestion>(line)!;
+                var (rate, timeMs) = JsonSerializer.Deserialize(line, NodesJson.Default.DiskQuestion)!;
                 var answer = PacedDisk.Measure(folder.FullName, plan.ProbeBytesMax, rate, timeMs, stop);
-                Console.WriteLine(JsonSerializer.Serialize(answer));
+                Console.WriteLine(JsonSerializer.Serialize(answer, NodesJson.Default.DiskLatency));
             }
 
             await Task.Delay(WatchPeriod, CancellationToken.None).ConfigureAwait(false);
@@ -118,6 +118,4 @@ internal static partial class LocalNodesCommand
 
     [LibraryImport("libc", EntryPoint = "setpgid")]
     private static partial int SetProcessGroup(int processId, int groupId);
-
-    private sealed record DiskQuestion(double MegabytesPerSecond, int TimeMs);
 }

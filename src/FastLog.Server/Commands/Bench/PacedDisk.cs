@@ -1,17 +1,15 @@
 using System.Buffers;
 using System.Diagnostics;
+using FastLog.Load.Local;
 using FastLog.Storage;
 
 namespace FastLog.Server.Commands.Bench;
 
-/// <summary>How long bytes that arrive at a steady rate wait for a disk without a node.</summary>
-/// <param name="MegabytesPerSecond">That rate.</param>
-/// <param name="P50Ms">From when bytes were due until they were synced.</param>
-/// <param name="P99Ms">The same.</param>
-internal sealed record PacedDisk(double MegabytesPerSecond, double P50Ms, double P99Ms)
+/// <summary>Measures how long bytes that arrive at a steady rate wait for a disk without a node.</summary>
+internal static class PacedDisk
 {
     /// <summary>Appends to a file without a name, and begins it again when it is full.</summary>
-    public static PacedDisk Measure(
+    public static DiskLatency Measure(
         string folder, long fileBytesMax, double megabytesPerSecond, int timeMs, CancellationToken cancellationToken)
     {
         using var file = DiskFigures.OpenProbe(folder);

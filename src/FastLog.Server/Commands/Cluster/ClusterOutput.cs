@@ -30,7 +30,7 @@ internal static class ClusterOutput
                 ],
                 features.FinalizedEpoch,
                 [
-                    .. features.Features.Select(feature => new FeatureDocument(
+                    .. features.Features.Select(feature => new FeatureLevels(
                         feature.Name, feature.MinSupportedLevel, feature.MaxSupportedLevel, feature.FinalizedLevel)),
                 ],
                 QuorumOutput.ToDocument(quorum)),
@@ -85,18 +85,18 @@ internal static class ClusterOutput
         table.WriteTo(writer);
     }
 
-    private sealed record ClusterDocument(
+    internal sealed record ClusterDocument(
         string? ClusterId,
         int ControllerId,
         IReadOnlyList<BrokerDocument> Brokers,
         IReadOnlyList<NodeDocument> Nodes,
         long FeaturesEpoch,
-        IReadOnlyList<FeatureDocument> Features,
+        IReadOnlyList<FeatureLevels> Features,
         QuorumDocument Quorum);
 
-    private sealed record BrokerDocument(int Id, string Host, int Port, string? Rack, bool Fenced, bool Cordoned);
+    internal sealed record BrokerDocument(int Id, string Host, int Port, string? Rack, bool Fenced, bool Cordoned);
 
-    private sealed record NodeDocument(int Id, string? Version);
+    internal sealed record NodeDocument(int Id, string? Version);
 
-    private sealed record FeatureDocument(string Name, short? MinSupported, short? MaxSupported, short Finalized);
+    internal sealed record FeatureLevels(string Name, short? MinSupported, short? MaxSupported, short Finalized);
 }

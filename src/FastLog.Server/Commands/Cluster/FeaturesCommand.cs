@@ -133,8 +133,8 @@ internal static class FeaturesCommand
             : new FeatureChange(wanted.Key, wanted.Value, IsDowngrade: wanted.Value < now);
     }
 
-    private sealed record FeaturesDocument(bool Executed, IReadOnlyList<FeatureDocument> Features);
+    internal sealed record FeaturesDocument(bool Executed, IReadOnlyList<FeatureDocument> Features);
 
-    private sealed record FeatureDocument(
+    internal sealed record FeatureDocument(
         string Name, short? MinSupported, short? MaxSupported, short Finalized, short? New);
 }

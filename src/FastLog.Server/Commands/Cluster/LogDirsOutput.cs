@@ -120,7 +120,7 @@ internal static class LogDirsOutput
         [ByteSize.Show(bytes ?? -1), TiersDocument.ShowLag(lagBytes, lagMs)];
 
     // Sizes are -1 where the broker does not say; without --details there are no replicas.
-    private sealed record DirectoryDocument(
+    internal sealed record DirectoryDocument(
         int Broker,
         string Path,
         string State,
@@ -132,9 +132,9 @@ internal static class LogDirsOutput
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] LedTiersDocument? Tiers,
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] JournalVolume? Journal);
 
-    private sealed record LedTiersDocument(long RemoteBytes, long UploadLagBytes, long UploadLagMs);
+    internal sealed record LedTiersDocument(long RemoteBytes, long UploadLagBytes, long UploadLagMs);
 
-    private sealed record ReplicaDocument(
+    internal sealed record ReplicaDocument(
         string Topic,
         int Partition,
         long SizeBytes,

@@ -15,33 +15,36 @@ internal static class ClusterAnswers
         await using var admin = new AdminClient(
             options with { RequestTimeoutMs = AnswerTimeoutMs, ApiTimeoutMs = AnswerTimeoutMs });
         IReadOnlyList<BrokerDescription> brokers = [];
-        if (!await AddAsync("brokers.json", async () =>
-            brokers = await admin.DescribeBrokersAsync(cancellation).ConfigureAwait(false)).ConfigureAwait(false))
+        var hasBrokers = await bundle.AddAsync("cluster/brokers.json", async () =>
+            brokers = await admin.DescribeBrokersAsync(cancellation).ConfigureAwait(false)).ConfigureAwait(false);
+        if (!hasBrokers)
         {
             return;
         }
 
-        await AddAsync("health.json", () => ClusterHealthCommand.CheckAsync(options, cancellation))
+        await bundle.AddAsync("cluster/health.json", () => ClusterHealthCommand.CheckAsync(options, cancellation))
             .ConfigureAwait(false);
-        await AddAsync("quorum.json", () => admin.DescribeQuorumAsync(cancellation)).ConfigureAwait(false);
-        await AddAsync("features.json", () => admin.DescribeFeaturesAsync(cancellation)).ConfigureAwait(false);
-        await AddAsync("topics.json", () => admin.ListTopicsAsync(cancellation)).ConfigureAwait(false);
-        await AddAsync("groups.json", () => admin.ListGroupsAsync(cancellationToken: cancellation))
+        await bundle.AddAsync("cluster/quorum.json", () => admin.DescribeQuorumAsync(cancellation))
             .ConfigureAwait(false);
-        await AddAsync("clients.json", () => ClientList.ReadAsync(admin, [], cancellation)).ConfigureAwait(false);
+        await bundle.AddAsync("cluster/features.json", () => admin.DescribeFeaturesAsync(cancellation))
+            .ConfigureAwait(false);
+        await bundle.AddAsync("cluster/topics.json", () => admin.ListTopicsAsync(cancellation)).ConfigureAwait(false);
+        await bundle.AddAsync("cluster/groups.json", () => admin.ListGroupsAsync(cancellationToken: cancellation))
+            .ConfigureAwait(false);
+        await bundle.AddAsync("cluster/clients.json", () => ClientList.ReadAsync(admin, [], cancellation))
+            .ConfigureAwait(false);
         foreach (var id in brokers.Where(broker => !broker.IsFenced).Select(broker => broker.NodeId))
         {
-            await AddAsync($"broker-{id}/configs.properties", () => ConfigsAsync(id)).ConfigureAwait(false);
-            await AddAsync($"broker-{id}/log-dirs.json", () => admin.DescribeLogDirsAsync(id, null, cancellation))
+            var folder = $"cluster/broker-{id}";
+            await bundle.AddAsync($"{folder}/configs.properties", () => ConfigsAsync(id)).ConfigureAwait(false);
+            await bundle.AddAsync($"{folder}/log-dirs.json", () => admin.DescribeLogDirsAsync(id, null, cancellation))
                 .ConfigureAwait(false);
-            await AddAsync($"broker-{id}/recent.log", () => TextAsync(admin.ListLogLinesAsync(id, cancellation)))
+            await bundle.AddAsync($"{folder}/recent.log", () => TextAsync(admin.ListLogLinesAsync(id, cancellation)))
                 .ConfigureAwait(false);
-            await AddAsync(
-                $"broker-{id}/disk-limits.log",
+            await bundle.AddAsync(
+                $"{folder}/disk-limits.log",
                 () => TextAsync(admin.ListDiskLimitLinesAsync(id, cancellation))).ConfigureAwait(false);
         }
-
-        Task<bool> AddAsync<T>(string name, Func<Task<T>> ask) => bundle.AddAsync($"cluster/{name}", ask);
 
         async Task<string> ConfigsAsync(int id)
         {

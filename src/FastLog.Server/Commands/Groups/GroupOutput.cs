@@ -239,7 +239,7 @@ internal static class GroupOutput
 
     private static int? Known(int epoch) => epoch < 0 ? null : epoch;
 
-    private sealed record ListedLagDocument(
+    internal sealed record ListedLagDocument(
         string GroupId,
         string ProtocolType,
         string State,
@@ -249,7 +249,7 @@ internal static class GroupOutput
         IReadOnlyDictionary<string, long?> LagByTopic,
         GroupStanding Standing);
 
-    private sealed record GroupDocument(
+    internal sealed record GroupDocument(
         string GroupId,
         string State,
         string Type,
@@ -266,9 +266,9 @@ internal static class GroupOutput
         IReadOnlyList<FindingDocument> Findings,
         IReadOnlyList<GroupRebalance> Rebalances);
 
-    private sealed record FindingDocument(string Reason, string Advice);
+    internal sealed record FindingDocument(string Reason, string Advice);
 
-    private sealed record MemberDocument(
+    internal sealed record MemberDocument(
         string MemberId,
         string? InstanceId,
         string ClientId,
@@ -278,7 +278,7 @@ internal static class GroupOutput
         IReadOnlyList<TopicAndPartition> TargetAssignment,
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] StreamsMemberDescription? Streams);
 
-    private sealed record LagDocument(
+    internal sealed record LagDocument(
         string Topic,
         int Partition,
         long? CurrentOffset,

@@ -39,5 +39,5 @@ internal static class EventsCommand
         table.WriteTo(writer);
     }
 
-    private sealed record EventReport(IReadOnlyList<ClusterEvent> Events);
+    internal sealed record EventReport(IReadOnlyList<ClusterEvent> Events);
 }

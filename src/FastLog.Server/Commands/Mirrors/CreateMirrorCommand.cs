@@ -51,9 +51,9 @@ internal static class CreateMirrorCommand
             var ending = !executes ? (reverses ? Preview.Ending : "nothing was changed")
                 : existing is { IsPaused: true } ? $"mirror {name} is paused: run 'fastlog mirror resume {name}'"
                 : $"mirror {name} is copying: 'fastlog mirror describe {name}' shows its progress";
-            MirrorCommand.Print(
+            CommandOutput.Write(
                 parsed,
-                new Document(name, plan.SourceClusterId, plan.Topics, plan.Groups, aclsCount, plan.Warnings, executes)
+                new CreatedMirror(name, plan.SourceClusterId, plan.Topics, plan.Groups, aclsCount, plan.Warnings, executes)
                 {
                     LeftOut = plan.LeftOut,
                     Notices = plan.Notices,
@@ -80,7 +80,7 @@ internal static class CreateMirrorCommand
         }
     }
 
-    private static void Write(Document plan, string ending, TextWriter writer)
+    private static void Write(CreatedMirror plan, string ending, TextWriter writer)
     {
         var table = new TextTable().Text("TOPIC").Number("PARTITIONS").Number("REPLICAS").Number("TO COPY")
             .Text("HERE");
@@ -104,7 +104,7 @@ internal static class CreateMirrorCommand
         writer.WriteLine(ending);
     }
 
-    private sealed record Document(
+    internal sealed record CreatedMirror(
         string Name,
         string? SourceClusterId,
         List<PlannedTopic> Topics,

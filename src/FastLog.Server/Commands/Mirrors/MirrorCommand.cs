@@ -47,10 +47,6 @@ internal static class MirrorCommand
     /// <summary>The mirror that such a command names.</summary>
     public static string NameIn(ParseResult parsed) => parsed.GetRequiredValue<string>(NameArgument);
 
-    /// <summary>Prints the result of such a command.</summary>
-    public static void Print<T>(ParseResult parsed, T result, Action<T, TextWriter> forPeople) =>
-        CommandOutput.Write(result, parsed.GetValue<bool>("--json"), forPeople);
-
     /// <summary><c>--topic</c>.</summary>
     public static Option<string[]> Topics(string description = "Only this topic; may be repeated. Default: all.") =>
         new("--topic", "-t") { Description = description, HelpName = "TOPIC" };
@@ -69,7 +65,7 @@ internal static class MirrorCommand
             await using var admin = ClientCommand.Connect(parsed);
             var listing = await admin.ListMirrorsAsync(cancellationToken).ConfigureAwait(false);
             var mirrors = listing.Mirrors.Select(MirrorStatus.Of).ToList();
-            Print(parsed, mirrors, (rows, writer) => MirrorOutput.WriteTable("MIRROR", rows, writer));
+            CommandOutput.Write(parsed, mirrors, (rows, writer) => MirrorOutput.WriteTable("MIRROR", rows, writer));
         });
         return command;
     }
@@ -84,7 +80,8 @@ internal static class MirrorCommand
             var mirror = await admin.DescribeMirrorAsync(NameIn(parsed), cancellationToken).ConfigureAwait(false);
             var names = parsed.GetValue(topics) ?? [];
             var document = new MirrorDocument(mirror, MirrorSwitch.Choose(mirror, names));
-            Print(parsed, document, (shown, writer) => MirrorOutput.Write(shown, names.Length > 0, writer));
+            CommandOutput.Write(
+                parsed, document, (shown, writer) => MirrorOutput.Write(shown, names.Length > 0, writer));
         });
         return command;
     }
@@ -117,8 +114,8 @@ internal static class MirrorCommand
         return command;
     }
 
-    private static void PrintDone(ParseResult parsed, string done) => Print(
+    private static void PrintDone(ParseResult parsed, string done) => CommandOutput.Write(
         parsed,
-        new { Name = NameIn(parsed), Result = done },
+        new Done(NameIn(parsed), done),
         (result, writer) => writer.WriteLine($"{done} mirror {result.Name}"));
 }

@@ -116,7 +116,7 @@ internal static class SwitchCommands
                 CommandLine.FailedExitCode);
         }
 
-        MirrorCommand.Print(parsed, report, Write);
+        CommandOutput.Write(parsed, report, Write);
         return report.Warnings.Count > 0 ? CommandLine.WarningExitCode : 0;
     }
 

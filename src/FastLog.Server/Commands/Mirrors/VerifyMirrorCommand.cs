@@ -34,15 +34,9 @@ internal static class VerifyMirrorCommand
                     .. Judge(differences, mirror),
                 ]);
                 var texts = differences.ToLookup(one => one.Kind == DifferenceKind.Notice, one => one.Text);
-                var document = new
-                {
-                    report.Status,
-                    Partitions = partitions,
-                    Differences = texts[false],
-                    Warnings = texts[true],
-                    mirror.ComparedMs,
-                };
-                MirrorCommand.Print(parsed, document, (_, writer) => report.Write(false, writer));
+                var document = new MirrorVerification(
+                    report.Status, partitions, Differences: texts[false], Warnings: texts[true], mirror.ComparedMs);
+                CommandOutput.Write(parsed, document, (_, writer) => report.Write(false, writer));
                 return report.ExitCode();
             }
             catch (OperationCanceledException)
@@ -102,3 +96,11 @@ internal static class VerifyMirrorCommand
         }
     }
 }
+
+/// <summary>What <c>fastlog mirror verify --json</c> prints.</summary>
+internal sealed record MirrorVerification(
+    HealthStatus Status,
+    IReadOnlyList<VerifiedPartition> Partitions,
+    IEnumerable<string> Differences,
+    IEnumerable<string> Warnings,
+    long? ComparedMs);

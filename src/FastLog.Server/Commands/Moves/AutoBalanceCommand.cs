@@ -38,7 +38,7 @@ internal static class AutoBalanceCommand
                 moving = moving.With(layout.Partitions, layout.Sizes);
             }
 
-            CommandOutput.Write(new Document(state, text, moving.Partitions), parsed.GetValue(json), WriteForPeople);
+            CommandOutput.Write(new BalancingDocument(state, text, moving.Partitions), parsed.GetValue(json), WriteForPeople);
         });
         return command;
     }
@@ -55,7 +55,7 @@ internal static class AutoBalanceCommand
         return command;
     }
 
-    private static void WriteForPeople(Document status, TextWriter writer)
+    private static void WriteForPeople(BalancingDocument status, TextWriter writer)
     {
         writer.WriteLine($"{status.State.ToString().ToLowerInvariant()}: {ShownText.Of(status.Text)}");
         if (status.Partitions.Count > 0)
@@ -65,5 +65,5 @@ internal static class AutoBalanceCommand
         }
     }
 
-    private sealed record Document(BalancingState State, string Text, IReadOnlyList<PartitionMove> Partitions);
+    internal sealed record BalancingDocument(BalancingState State, string Text, IReadOnlyList<PartitionMove> Partitions);
 }

@@ -100,6 +100,6 @@ internal static class MovesOutput
 
     private static string Number(int value) => value.ToString(CultureInfo.InvariantCulture);
 
-    private sealed record MovesDocument(
+    internal sealed record MovesDocument(
         bool Executed, IReadOnlyList<PartitionMove> Partitions, IReadOnlyList<BrokerShare> Brokers);
 }

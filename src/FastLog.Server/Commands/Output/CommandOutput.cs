@@ -1,6 +1,6 @@
+using System.CommandLine;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using System.Text.Json.Serialization;
 
 namespace FastLog.Server.Commands.Output;
 
@@ -10,13 +10,6 @@ namespace FastLog.Server.Commands.Output;
 /// </summary>
 internal static class CommandOutput
 {
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
-    {
-        WriteIndented = true,
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        Converters = { new JsonStringEnumConverter(JsonNamingPolicy.CamelCase) },
-    };
-
     /// <summary>Prints a result.</summary>
     /// <param name="result">What was found.</param>
     /// <param name="isJson">Whether <c>--json</c> was given.</param>
@@ -35,6 +28,17 @@ internal static class CommandOutput
         }
     }
 
-    /// <summary>The JSON document of a result.</summary>
-    public static string ToJson<T>(T result) => JsonSerializer.Serialize(result, Json);
+    /// <summary>Prints a result as the command's <c>--json</c> asks for.</summary>
+    public static void Write<T>(ParseResult parsed, T result, Action<T, TextWriter> forPeople) =>
+        Write(result, parsed.GetValue<bool>("--json"), forPeople);
+
+    /// <summary>The JSON document of a result, whose type <see cref="CommandJson"/> must name.</summary>
+    public static string ToJson<T>(T result) => JsonSerializer.Serialize(result, Json.Options.GetTypeInfo<T>());
+
+    // A class of its own, so that a command without --json does not wait for it.
+    private static class Json
+    {
+        public static readonly JsonSerializerOptions Options =
+            new(CommandJson.Default.Options) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    }
 }

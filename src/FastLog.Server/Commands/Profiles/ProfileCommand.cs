@@ -53,13 +53,11 @@ internal static class ProfileCommand
     {
         var json = ClientCommand.Json();
         return Doing(new Command("list", "List the profiles.") { json }, (parsed, store) => CommandOutput.Write(
-            store.Names().Select(store.Read).Select(profile => new
-            {
+            store.Names().Select(store.Read).Select(profile => new ListedProfile(
                 profile.Name,
-                Default = profile.Name == store.DefaultName,
-                BootstrapServers = profile.Properties.GetValueOrDefault(Profile.ServersKey),
-                SecurityProtocol = profile.Properties.GetValueOrDefault(Profile.ProtocolKey, "PLAINTEXT"),
-            }).ToList(),
+                Default: profile.Name == store.DefaultName,
+                profile.Properties.GetValueOrDefault(Profile.ServersKey),
+                profile.Properties.GetValueOrDefault(Profile.ProtocolKey, "PLAINTEXT"))).ToList(),
             parsed.GetValue(json),
             static (profiles, to) =>
             {
@@ -76,7 +74,7 @@ internal static class ProfileCommand
         {
             var profile = store.Read(parsed.GetRequiredValue(name));
             CommandOutput.Write(
-                new { profile.Name, profile.Path, Properties = profile.WithoutSecrets() },
+                new ShownProfile(profile.Name, profile.Path, profile.WithoutSecrets()),
                 parsed.GetValue(json),
                 static (shown, to) =>
                 {
@@ -121,3 +119,9 @@ internal static class ProfileCommand
         return command;
     }
 }
+
+/// <summary>A line of <c>fastlog profile list</c>.</summary>
+internal sealed record ListedProfile(string Name, bool Default, string? BootstrapServers, string SecurityProtocol);
+
+/// <summary>A profile, with null in place of each secret.</summary>
+internal sealed record ShownProfile(string Name, string Path, Dictionary<string, string?> Properties);

@@ -60,8 +60,8 @@ internal static class QuotaOutput
 
     private static string Text(double value) => value.ToString("0.######", CultureInfo.InvariantCulture);
 
-    private sealed record QuotaDocument(IReadOnlyList<EntityPart> Entity, SortedDictionary<string, double> Quotas);
+    internal sealed record QuotaDocument(IReadOnlyList<EntityPart> Entity, SortedDictionary<string, double> Quotas);
 
     /// <summary>A null name is the default.</summary>
-    private sealed record EntityPart(string Type, string? Name);
+    internal sealed record EntityPart(string Type, string? Name);
 }

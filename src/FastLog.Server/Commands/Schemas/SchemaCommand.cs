@@ -125,7 +125,7 @@ internal static class SchemaCommand
             await registry.RegisterAsync(name, source, sorts, cancellation).ConfigureAwait(false);
             var found = await registry.LookUpAsync(name, source, sorts, cancellation).ConfigureAwait(false);
             CommandOutput.Write(
-                new { found.Subject, found.Version, found.Id },
+                new SchemaVersion(found.Subject, found.Version, found.Id),
                 isJson,
                 (_, writer) => writer.WriteLine($"{name} has the schema as version {found.Version}, id {found.Id}"));
             return 0;
@@ -190,7 +190,7 @@ internal static class SchemaCommand
 
             versions = isPermanent ? await DeleteAsync(forGood: true).ConfigureAwait(false) : versions;
             CommandOutput.Write(
-                new { Subject = name, Versions = versions, IsPermanent = isPermanent },
+                new DeletedVersions(name, versions, isPermanent),
                 isJson,
                 (_, writer) => writer.WriteLine(
                     $"deleted version{(versions.Count == 1 ? "" : "s")} {string.Join(", ", versions)} of {name}"
@@ -221,7 +221,7 @@ internal static class SchemaCommand
                 _ => Task.CompletedTask,
             }).ConfigureAwait(false);
             var level = (await registry.GetCompatibilityAsync(name, cancellation).ConfigureAwait(false)).Name();
-            CommandOutput.Write(new { Subject = name, Level = level }, isJson, (_, writer) => writer.WriteLine(level));
+            CommandOutput.Write(new SubjectLevel(name, level), isJson, (_, writer) => writer.WriteLine(level));
             return 0;
         });
     }

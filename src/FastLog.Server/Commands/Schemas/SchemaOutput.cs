@@ -10,7 +10,7 @@ internal static class SchemaOutput
 {
     public static void List(IEnumerable<RegisteredSchema> schemas, bool isJson) => CommandOutput.Write(
         schemas.OrderBy(schema => schema.Subject, StringComparer.Ordinal)
-            .Select(schema => new { schema.Subject, schema.Version, schema.Id, Type = schema.Source.Type.Name() })
+            .Select(schema => new ListedSchema(schema.Subject, schema.Version, schema.Id, schema.Source.Type.Name()))
             .ToList(),
         isJson,
         (rows, writer) =>
@@ -23,7 +23,7 @@ internal static class SchemaOutput
     /// <summary>Only the schema goes to stdout, so that it can be saved as a file.</summary>
     public static void Show(string? subject, int? version, int id, SchemaSource source, bool isJson) =>
         CommandOutput.Write(
-            new { subject, version, id, Type = source.Type.Name(), source.References, Schema = source.Text },
+            new ShownSchema(subject, version, id, source.Type.Name(), source.References, source.Text),
             isJson,
             (_, writer) =>
             {

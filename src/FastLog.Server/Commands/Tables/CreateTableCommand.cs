@@ -87,7 +87,7 @@ internal sealed class CreateTableCommand
 
         await ledger.CreateTopicAsync(cancellation).ConfigureAwait(false);
         await ledger.PutAsync(table, cancellation).ConfigureAwait(false);
-        TableCommand.Print(parsed, new { table.Name, Result = "created", Warnings = warnings }, (_, writer) =>
+        CommandOutput.Write(parsed, new CreatedTable(table.Name, "created", warnings), (_, writer) =>
         {
             writer.WriteLine($"created table {table.Name}: 'fastlog table describe {table.Name}' shows its progress");
             TableOutput.WriteWarnings(warnings, writer);
@@ -119,3 +119,6 @@ internal sealed class CreateTableCommand
         };
     }
 }
+
+/// <summary>What <c>fastlog table create</c> prints.</summary>
+internal sealed record CreatedTable(string Name, string Result, IReadOnlyList<string> Warnings);

@@ -40,8 +40,8 @@ internal static class DropTableCommand
 
         var isEmptied = isExecuted
             && await new TableAdmin(ledger, TimeProvider.System).DropAsync(name, cancellation).ConfigureAwait(false);
-        var result = new { Name = name, Executed = isExecuted, Folders = folders, FilesDeleted = isEmptied };
-        TableCommand.Print(parsed, result, (_, writer) =>
+        var result = new DroppedTable(name, isExecuted, folders, FilesDeleted: isEmptied);
+        CommandOutput.Write(parsed, result, (_, writer) =>
         {
             writer.WriteLine(
                 !isExecuted ? $"would drop table {name} and its rejected records, and delete for good the files in:"
@@ -55,3 +55,6 @@ internal static class DropTableCommand
         });
     }
 }
+
+/// <summary>What <c>fastlog table drop</c> prints.</summary>
+internal sealed record DroppedTable(string Name, bool Executed, IReadOnlyList<string> Folders, bool FilesDeleted);

@@ -28,8 +28,9 @@ internal static class TableCommand
         (await TableLedger.ReadAsync(admin, cancellation).ConfigureAwait(false)).Definitions.Keys;
 
     /// <summary>Prints what was done to a table. Only people get the <paramref name="remark"/>.</summary>
-    private static void PrintDone(ParseResult parsed, string name, string done, string remark = "") => Print(
-        parsed, new { Name = name, Result = done }, (_, writer) => writer.WriteLine($"{done} table {name}{remark}"));
+    private static void PrintDone(ParseResult parsed, string name, string done, string remark = "") =>
+        CommandOutput.Write(
+            parsed, new Done(name, done), (_, writer) => writer.WriteLine($"{done} table {name}{remark}"));
 
     private static Command List()
     {
@@ -38,7 +39,8 @@ internal static class TableCommand
             ClientCommand.BootstrapServer(), ClientCommand.Json(),
         };
         command.SetRun(async (parsed, cancellation) =>
-            Print(parsed, await ReadAsync(parsed, cancellation).ConfigureAwait(false), TableOutput.WriteList));
+            CommandOutput.Write(
+                parsed, await ReadAsync(parsed, cancellation).ConfigureAwait(false), TableOutput.WriteList));
         return command;
     }
 
@@ -48,7 +50,7 @@ internal static class TableCommand
         command.SetRun(async (parsed, cancellation) =>
         {
             var tables = await ReadAsync(parsed, cancellation).ConfigureAwait(false);
-            Print(parsed, Choose(parsed, tables.ToDictionary(table => table.Name)), TableOutput.Write);
+            CommandOutput.Write(parsed, Choose(parsed, tables.ToDictionary(table => table.Name)), TableOutput.Write);
         });
         return command;
     }
@@ -103,7 +105,4 @@ internal static class TableCommand
                 ErrorCode.ResourceNotFound,
                 $"table {ShownText.Of(name)} does not exist{NameSuggestion.Question(name, tables.Keys)}");
     }
-
-    public static void Print<T>(ParseResult parsed, T result, Action<T, TextWriter> forPeople) =>
-        CommandOutput.Write(result, parsed.GetValue<bool>("--json"), forPeople);
 }

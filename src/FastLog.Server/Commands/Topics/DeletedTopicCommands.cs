@@ -146,7 +146,7 @@ internal static class DeletedTopicCommands
         }
     }
 
-    private sealed record DeletedDocument(
+    internal sealed record DeletedDocument(
         string Name,
         string TopicId,
         int Partitions,
@@ -156,5 +156,5 @@ internal static class DeletedTopicCommands
         long ExpiresMs,
         string? Problem);
 
-    private sealed record RestoredDocument(string Name, string TopicId, string DeletedName, string DeletedTopicId);
+    internal sealed record RestoredDocument(string Name, string TopicId, string DeletedName, string DeletedTopicId);
 }

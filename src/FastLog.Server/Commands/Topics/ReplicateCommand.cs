@@ -71,7 +71,7 @@ internal static class ReplicateCommand
                     ConfigResourceType.Topic, topic.Topic, change, false, cancellationToken).ConfigureAwait(false);
             }
 
-            CommandOutput.Write(new Outcome(executes, moves.Partitions, shares, minimums), isJson, WriteEnd);
+            CommandOutput.Write(new ReplicateOutcome(executes, moves.Partitions, shares, minimums), isJson, WriteEnd);
             return moves.Partitions.Any(move => move.Error is not null) || minimums.Exists(one => one.Error is not null)
                 ? CommandLine.FailedExitCode
                 : 0;
@@ -105,7 +105,7 @@ internal static class ReplicateCommand
         ];
     }
 
-    private static void WriteEnd(Outcome outcome, TextWriter writer)
+    private static void WriteEnd(ReplicateOutcome outcome, TextWriter writer)
     {
         if (outcome.Executed)
         {
@@ -125,9 +125,9 @@ internal static class ReplicateCommand
         }
     }
 
-    private sealed record RaisedMinimum(string Topic, int MinInSyncReplicas, string? Error);
+    internal sealed record RaisedMinimum(string Topic, int MinInSyncReplicas, string? Error);
 
-    private sealed record Outcome(
+    internal sealed record ReplicateOutcome(
         bool Executed,
         IReadOnlyList<PartitionMove> Partitions,
         IReadOnlyList<BrokerShare> Brokers,

@@ -24,12 +24,12 @@ internal static class RulesCommand
                 from config in await RulesInForce.ReadAsync(admin, cancellationToken).ConfigureAwait(false)
                 let key = BrokerConfigDefinitions.Find(config.Name)
                 select new Rule(config.Name, config.Value, config.Value != key?.Default, key?.Documentation);
-            CommandOutput.Write(new Document([.. rules]), parsed.GetValue(json), WriteForPeople);
+            CommandOutput.Write(new RulesDocument([.. rules]), parsed.GetValue(json), WriteForPeople);
         });
         return command;
     }
 
-    private static void WriteForPeople(Document document, TextWriter writer)
+    private static void WriteForPeople(RulesDocument document, TextWriter writer)
     {
         if (document.Rules.Count == 0)
         {
@@ -46,7 +46,7 @@ internal static class RulesCommand
         table.WriteTo(writer);
     }
 
-    private sealed record Rule(string Name, string? Value, bool IsSet, string? Description);
+    internal sealed record Rule(string Name, string? Value, bool IsSet, string? Description);
 
-    private sealed record Document(IReadOnlyList<Rule> Rules);
+    internal sealed record RulesDocument(IReadOnlyList<Rule> Rules);
 }

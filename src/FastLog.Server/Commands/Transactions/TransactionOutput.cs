@@ -76,7 +76,7 @@ internal static class TransactionOutput
         },
         writer);
 
-    private sealed record TransactionDocument(
+    internal sealed record TransactionDocument(
         string TransactionalId,
         string State,
         int? CoordinatorId,

@@ -166,8 +166,8 @@ internal static class TokenCommand
     private static string Until(long timeMs, DateTimeOffset now) =>
         timeMs - now.ToUnixTimeMilliseconds() is > 0 and var leftMs ? $"in {Age.Show(leftMs)}" : "now";
 
-    private sealed record CreatedToken(string Id, string Password, string Owner, long ExpiresMs, long EndsMs);
+    internal sealed record CreatedToken(string Id, string Password, string Owner, long ExpiresMs, long EndsMs);
 
-    private sealed record ListedToken(
+    internal sealed record ListedToken(
         string Id, string Owner, IReadOnlyList<string> Renewers, long IssuedMs, long ExpiresMs, long EndsMs);
 }

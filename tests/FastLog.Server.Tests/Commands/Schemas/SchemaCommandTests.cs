@@ -162,6 +162,7 @@ public sealed class SchemaCommandTests : IAsyncLifetime
     [Fact]
     public async Task A_broker_and_a_command_without_schemas_load_none_of_their_libraries()
     {
+        Assert.SkipUnless(File.Exists($"{Checkout.Executable}.dll"), "A native executable loads no libraries of .NET.");
         Save("one", "hello\n");
         await _shell.SucceedAsync("fastlog produce t --file one");
         foreach (var line in (string[])["consume t --follow", "server --override listeners=PLAINTEXT://127.0.0.1:0 "
