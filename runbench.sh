@@ -16,6 +16,7 @@
 #   ./runbench.sh --stand volume:MB_S:IOPS:LATENCY_MS --applications [--distance-ms N] ...
 #                                                    a foreign client on three replicas with TLS, by default 2 ms apart
 #   ./runbench.sh --versus --earlier FASTLOG ...     in turns with another build of the executable
+#   ./runbench.sh --server FASTLOG ...               that executable, such as a package's, in place of a new build
 #   ./runbench.sh --versus --publish NAME ...        warms each side until its code is compiled, runs for 60 s, and
 #                                                    keeps a report in perf-reports/versus-NAME; versus.svg shows all
 #   ./runbench.sh --tiered [--scenario NAME] ...     tiered storage against MinIO; the report is in artifacts/bench
@@ -67,7 +68,7 @@ set -- "${others[@]}"
 printf '== building\n' >&2
 publish bench/FastLog.LoadGen loadgen
 case " $* " in
-  *" --help "* | *" -h "* | *" --list "*) ;;
+  *" --help "* | *" -h "* | *" --list "* | *" --server "*) ;;
   *) publish src/FastLog.Server server ;;
 esac
 

@@ -250,7 +250,7 @@ internal sealed class BenchOptions
     private void AddPeers()
     {
         Add<string>("--earlier PROGRAM", "Another build, which is started with the same settings on the same disks "
-            + "and takes turns like a peer.", one => one.TakesPeers);
+            + "and takes turns like a peer.", one => one.TakesEarlierBuild);
         Add<string[]>($"--peer {PeerForm}", "A running broker of the Kafka protocol, which takes turns with a single "
             + "node; may be repeated. With a pid, what it uses is read from /proc.",
             one => one.TakesPeers && (one.Cluster.NodesCount == 1 || In(Suite.Cluster)(one)));

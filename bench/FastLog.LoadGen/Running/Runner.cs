@@ -93,7 +93,7 @@ internal sealed class Runner(Workbench bench)
             bench.Progress.Note("The logs are in memory, so the figures say nothing about a disk.");
         }
 
-        var alone = string.Join(", ", _plan.Scenarios.Where(one => !one.TakesPeers).Select(one => one.Name));
+        var alone = string.Join(", ", _plan.Scenarios.Where(one => !one.TakesEarlierBuild).Select(one => one.Name));
         if (_plan.EarlierServer is not null && alone.Length > 0)
         {
             bench.Progress.Note($"These scenarios run without --earlier: {alone}.");

@@ -25,12 +25,15 @@ internal static class ApplicationScenarios
         GeneratorCpus, DeviceShare, CoresShare,
     ];
 
+    public static Scenario SteadyEvents { get; } =
+        Row("events", "2,000 keyed events a second to 48 partitions", Events with { Rate = 2_000 }, P50Ms, P99Ms);
+
     // The loads at full speed come first, because a JVM compiles sooner under them.
     public static IReadOnlyList<Scenario> All { get; } =
     [
         Row("events-peak", "keyed events to 48 partitions, at full speed", Events, RecordsPerSecond),
         Row("one-partition", "one partition, at full speed", Events with { PartitionsCount = 1 }, RecordsPerSecond),
-        Row("events", "2,000 keyed events a second to 48 partitions", Events with { Rate = 2_000 }, P50Ms, P99Ms),
+        SteadyEvents,
         Row("quiet-partitions", "500 keyed events a second to 3,000 partitions",
             Events with { PartitionsCount = 3_000, Rate = 500 }, P50Ms, P99Ms),
         Row("waiting", "a producer that waits for each answer", Events with { IsWaiting = true }, P50Ms, P99Ms),

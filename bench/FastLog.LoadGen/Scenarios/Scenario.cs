@@ -45,6 +45,10 @@ internal sealed record Scenario(string Name, string Title, LoadShape Load)
     [JsonIgnore]
     public Func<Trial, Task>? Script { get; init; }
 
+    /// <summary>Whether its <see cref="Script"/> also measures the build that <c>--earlier</c> names.</summary>
+    [JsonIgnore]
+    public bool StartsEarlierBuild { get; init; }
+
     /// <summary>What says how fast a case is. At a fixed rate, all move as many records.</summary>
     [JsonIgnore]
     public Figure Speed => Load is { Rate: not null } or { Type: LoadType.Paced } ? P99Ms : Figures[0];
@@ -53,6 +57,9 @@ internal sealed record Scenario(string Name, string Title, LoadShape Load)
     [JsonIgnore]
     public bool TakesPeers =>
         Cluster is { NodesCount: > 0, Guard: Guard.None } && Load.Type is not (LoadType.Queue or LoadType.Trickle);
+
+    [JsonIgnore]
+    public bool TakesEarlierBuild => TakesPeers || StartsEarlierBuild;
 }
 
 /// <summary>A figure of another run.</summary>
