@@ -30,14 +30,15 @@ public sealed class JsonTests
         static bool IsPrinter(TypeReference type) => type.Name is "CommandOutput" or "Bundle";
     }
 
-    // An enum without a converter is written as a number, and no error says so.
+    // An enum without a converter is written as a number, and no error says so. Only the cluster's manifest in the
+    // object store means numbers: they are the codes of Kafka's protocol.
     [Fact]
     public void Every_enum_is_written_by_its_name()
     {
         var enums = (
             from project in Product.Projects
             from context in project.Module.GetTypes()
-            where context.BaseType?.Name == "JsonSerializerContext"
+            where context.BaseType?.Name == "JsonSerializerContext" && context.Name != "ClusterManifestJson"
             from known in context.Properties.Select(property => property.PropertyType).OfType<GenericInstanceType>()
             let type = known.GenericArguments[0]
             where type is { IsValueType: true, IsGenericInstance: false } && type.Namespace.StartsWith("FastLog")

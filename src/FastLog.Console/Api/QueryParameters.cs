@@ -20,8 +20,8 @@ internal static class QueryParameters
                 StringComparer.OrdinalIgnoreCase);
 
     /// <summary>
-    /// Refuses a value that is not of its parameter's type. For an optional parameter, the code that ASP.NET Core
-    /// generates would answer <c>page=x</c> without a reason, and take <c>partition=</c> for all partitions.
+    /// Refuses a value that is not of its parameter's type. The code that ASP.NET Core generates would answer
+    /// <c>page=x</c> without a reason, and take <c>partition=</c> for all partitions or for the first.
     /// </summary>
     public static Task CheckAsync(HttpContext context, RequestDelegate next)
     {

@@ -51,7 +51,7 @@ internal sealed class CatalogRoutes(string ownNamespace, OwnCatalog? catalog, Ht
 
     private JsonArray NamespacesIn(string? parent) => parent switch
     {
-        null or "" => [Levels()],
+        null or "" => [(JsonNode)Levels()],
         _ when parent == ownNamespace => [],
         _ => throw CatalogRefusal.NoNamespace(parent),
     };

@@ -1,6 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using FastLog.Load.Loads;
 using FastLog.Load.Local;
+using FastLog.Records;
 
 namespace FastLog.Load.Results;
 
@@ -26,9 +28,10 @@ internal static partial class ResultJson
         JsonSerializer.Deserialize(json, Types.Default.LoadResult) ?? throw new JsonException("the result is null");
 
     /// <summary>Reads a file that a user names, and refuses a null wherever a result has none.</summary>
+    /// <remarks>In two steps, because the serializer lets those nulls through while it reads a stream.</remarks>
     /// <exception cref="JsonException">It is not a result.</exception>
     internal static LoadResult ReadStrictly(Stream json) =>
-        JsonSerializer.Deserialize(json, Strict.LoadResult) is { } result
+        JsonSerializer.Deserialize(json, Strict.JsonElement).Deserialize(Strict.LoadResult) is { } result
         && !result.Timeline.Concat<object?>(result.Search?.Steps ?? []).Concat(result.Conditions?.Generators ?? [])
             .Contains(null)
             ? result
@@ -37,7 +40,12 @@ internal static partial class ResultJson
     [JsonSourceGenerationOptions(
         JsonSerializerDefaults.Web,
         GenerationMode = JsonSourceGenerationMode.Metadata,
-        Converters = [typeof(CamelCase<LimitKind>), typeof(CamelCase<LoadKind>)])]
+        Converters =
+        [
+            typeof(CamelCase<CompressionType>), typeof(CamelCase<LimitKind>), typeof(CamelCase<LoadKind>),
+            typeof(CamelCase<Spread>),
+        ])]
+    [JsonSerializable(typeof(JsonElement))]
     [JsonSerializable(typeof(LoadResult))]
     private sealed partial class Types : JsonSerializerContext;
 

@@ -18,6 +18,7 @@ public sealed class MistakeTests(RunningConsole console) : IClassFixture<Running
     [InlineData("GET topics/t/records?partition=", null, "'partition' cannot be \"\"")]
     [InlineData("GET topics/t/records?committed=1", null, "'committed' cannot be \"1\"")]
     [InlineData("GET top?by=nobody", null, "'by' cannot be \"nobody\"")]
+    [InlineData("GET top/keys?topic=t&partition=", null, "'partition' cannot be \"\"")]
     [InlineData("GET group", null, "'id' is missing")]
     [InlineData("GET topics/t/records?since=soon", null, "'since'")]
     [InlineData("GET topics/t/records?since=2026-01-02T00:00Z&until=2026-01-01T00:00Z", null, "starts after its end")]

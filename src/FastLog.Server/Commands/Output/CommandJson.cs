@@ -14,6 +14,7 @@ using FastLog.Operations.Teams;
 using FastLog.Operations.Usage;
 using FastLog.Operations.Zones;
 using FastLog.Protocol;
+using FastLog.Schemas;
 using FastLog.Schemas.Rest;
 using FastLog.Security.Authorization;
 using FastLog.Server.Commands.Acls;
@@ -49,8 +50,8 @@ namespace FastLog.Server.Commands.Output;
         typeof(CamelCase<ConfigSource>), typeof(CamelCase<ErrorCode>), typeof(CamelCase<EventSeverity>),
         typeof(CamelCase<GapCause>), typeof(CamelCase<HealthStatus>), typeof(CamelCase<LagTrend>),
         typeof(CamelCase<LeaderElectionType>), typeof(CamelCase<MirrorState>), typeof(CamelCase<RebalanceCause>),
-        typeof(CamelCase<RestoreState>), typeof(CamelCase<TableState>), typeof(CamelCase<TimeGrain>),
-        typeof(CamelCase<ValueMode>),
+        typeof(CamelCase<RestoreState>), typeof(CamelCase<SchemaType>), typeof(CamelCase<TableState>),
+        typeof(CamelCase<TimeGrain>), typeof(CamelCase<ValueMode>),
     ])]
 [JsonSerializable(typeof(AclOutput.ChangeDocument))]
 [JsonSerializable(typeof(AclOutput.ListDocument))]
