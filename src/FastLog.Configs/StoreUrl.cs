@@ -1,12 +1,8 @@
 namespace FastLog.Configs;
 
 /// <summary>What <see cref="TieringConfig.UrlKey"/> names.</summary>
-public abstract record StoreUrl
+public closed record StoreUrl
 {
-    private StoreUrl()
-    {
-    }
-
     /// <summary>Reads <c>s3://BUCKET/PREFIX</c>, <c>azure://ACCOUNT/CONTAINER/PREFIX</c> or <c>file:///PATH</c>.
     /// </summary>
     /// <exception cref="ConfigException">It is none of them. The message leaves the text out, as that may hold a

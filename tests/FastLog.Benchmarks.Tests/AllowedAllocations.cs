@@ -8,8 +8,7 @@ internal static class AllowedAllocations
 {
     private static readonly (string Benchmark, long BytesPerCall, string Reason)[] Rows =
     [
-        ("CodecBenchmarks.Compress [Codec=Gzip]", 264, "the runtime's GZipStream, which cannot be used again"),
-        ("CodecBenchmarks.Decompress [Codec=Gzip]", 296, "the runtime's GZipStream, which cannot be used again"),
+        ("CodecBenchmarks.Compress [Codec=Gzip]", 264, "an encoder for each call, because an idle one would hold 300 KB"),
         ("CodecBenchmarks.Compress [Codec=Snappy]", 96, "Snappier makes a compressor for each block of 32 KiB"),
         ("LookupBenchmarks.ByTime", 312, "a cursor over batches and its buffers; a lookup comes with a consumer's start, not with its fetches"),
     ];

@@ -41,10 +41,11 @@ public class AllocationTests
     }
 
     [Theory]
+    [InlineData(CompressionType.Gzip)]
     [InlineData(CompressionType.Snappy)]
     [InlineData(CompressionType.Lz4)]
     [InlineData(CompressionType.Zstd)]
-    public void Validating_compressed_batches_allocates_nothing_but_for_gzip(CompressionType codec)
+    public void Validating_compressed_batches_allocates_nothing(CompressionType codec)
     {
         (byte[] batch, RecordBatchHeader header) = Batch(codec);
         ReadOnlySequence<byte> whole = new(batch);

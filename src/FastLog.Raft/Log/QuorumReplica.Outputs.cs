@@ -14,40 +14,21 @@ internal sealed partial class QuorumReplica
 
     private void CarryOut(RaftOutput output)
     {
-        switch (output)
+        // The compiler checks an expression for a missing kind of output, and not a statement.
+        Action carryOut = output switch
         {
-            case RaftOutput.StoreState store:
-                StoreState(store.State);
-                break;
-            case RaftOutput.AppendFetched fetched:
-                AppendFetched(fetched.Records);
-                break;
-            case RaftOutput.AppendControl append:
-                AppendControl(append.Batch);
-                break;
-            case RaftOutput.TruncateLog truncate:
-                Truncate(truncate.EndOffset);
-                break;
-            case RaftOutput.RefuseLeader refusal:
-                throw ToException(refusal);
-            case RaftOutput.StoreSnapshot part:
-                StorePart(part);
-                break;
-            case RaftOutput.Send send:
-                _peers.Send(send);
-                break;
-            case RaftOutput.Answer answer:
-                _peers.Answer(answer.CallerId, Complete(answer));
-                break;
-            case RaftOutput.Commit commit:
-                _apply(() => _replay.RunTo(commit.HighWatermark));
-                break;
-            case RaftOutput.ChangeLeader change:
-                ChangeLeader(new LeaderAndEpoch(change.LeaderId, change.Epoch));
-                break;
-            default:
-                throw new ArgumentOutOfRangeException(nameof(output), output, "nothing that the rules want done");
-        }
+            RaftOutput.StoreState store => () => StoreState(store.State),
+            RaftOutput.AppendFetched fetched => () => AppendFetched(fetched.Records),
+            RaftOutput.AppendControl append => () => AppendControl(append.Batch),
+            RaftOutput.TruncateLog truncate => () => Truncate(truncate.EndOffset),
+            RaftOutput.RefuseLeader refusal => throw ToException(refusal),
+            RaftOutput.StoreSnapshot part => () => StorePart(part),
+            RaftOutput.Send send => () => _peers.Send(send),
+            RaftOutput.Answer answer => () => _peers.Answer(answer.CallerId, Complete(answer)),
+            RaftOutput.Commit commit => () => _apply(() => _replay.RunTo(commit.HighWatermark)),
+            RaftOutput.ChangeLeader change => () => ChangeLeader(new LeaderAndEpoch(change.LeaderId, change.Epoch)),
+        };
+        carryOut();
     }
 
     private void ChangeLeader(LeaderAndEpoch leader)

@@ -6,12 +6,8 @@ namespace FastLog.Raft.Quorum;
 /// What the rules of the quorum want done. All of them are carried out in the order given, each to its end, before the
 /// next input: so what Raft needs on disk is there before anybody is told of it.
 /// </summary>
-internal abstract record RaftOutput
+internal closed record RaftOutput
 {
-    private RaftOutput()
-    {
-    }
-
     /// <summary>Write <c>quorum-state</c> and sync it: a vote that a crash forgets could be given twice.</summary>
     /// <param name="State">What to store.</param>
     public sealed record StoreState(QuorumState State) : RaftOutput;

@@ -7,12 +7,8 @@ namespace FastLog.Raft.Quorum;
 /// What nodes of a quorum ask each other: Kafka's requests without their nesting in topics and partitions. The codec in
 /// <c>Wire/</c> turns them into Kafka's frames and back.
 /// </summary>
-public abstract record RaftRequest
+public closed record RaftRequest
 {
-    private RaftRequest()
-    {
-    }
-
     /// <summary>The cluster's id; null when the sender does not say. Another cluster's is refused.</summary>
     public string? ClusterId { get; init; }
 

@@ -28,7 +28,7 @@ public static partial class RaftCodec
         RaftRequest.RemoveVoter => ApiKey.RemoveRaftVoter,
         RaftRequest.UpdateVoter => ApiKey.UpdateRaftVoter,
         RaftRequest.ApiVersions => ApiKey.ApiVersions,
-        _ => throw new ArgumentOutOfRangeException(nameof(request), request, "no request of the quorum"),
+        RaftRequest.UpgradeVoters => throw new ArgumentException("No node sends this to another.", nameof(request)),
     };
 
     /// <summary>A request as Kafka's message. Encoding it fails where a version has no place for what matters, as a
@@ -55,7 +55,7 @@ public static partial class RaftCodec
             ClientSoftwareName = "fastlog",
             ClientSoftwareVersion = "1",
         },
-        _ => throw new ArgumentOutOfRangeException(nameof(request), request, "no request of the quorum"),
+        RaftRequest.UpgradeVoters => throw new ArgumentException("No node sends this to another.", nameof(request)),
     };
 
     private static VoteRequest Write(RaftRequest.Vote vote)

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using FastLog.Configs;
@@ -31,7 +30,6 @@ public static class ObjectStores
             StoreUrl.Folder folder => new DirectoryStore(folder.Root, files, holdsHistory),
             StoreUrl.Bucket bucket => OpenFromPackage("S3", Type.GetType(S3Store), bucket, s3),
             StoreUrl.Container container => OpenFromPackage("Azure", Type.GetType(AzureStore), container, azure),
-            _ => throw new UnreachableException(),
         };
 
     private static IObjectStore OpenFromPackage(

@@ -108,20 +108,19 @@ internal sealed class BrokerMembership : IAsyncDisposable
             while (true)
             {
                 var (step, changed) = NextStep();
-                switch (step)
+                var doing = step switch
                 {
-                    case LifecycleStep.Register register:
-                        await RegisterAsync(register).ConfigureAwait(false);
-                        break;
-                    case LifecycleStep.Heartbeat heartbeat:
-                        await BeatAsync(heartbeat).ConfigureAwait(false);
-                        break;
-                    case LifecycleStep.Wait wait:
-                        await SleepAsync(wait.UntilMs - NowMs, changed).ConfigureAwait(false);
-                        break;
-                    default:
-                        return;
+                    LifecycleStep.Register register => RegisterAsync(register),
+                    LifecycleStep.Heartbeat heartbeat => BeatAsync(heartbeat),
+                    LifecycleStep.Wait wait => SleepAsync(wait.UntilMs - NowMs, changed),
+                    LifecycleStep.End => null,
+                };
+                if (doing is null)
+                {
+                    return;
                 }
+
+                await doing.ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (_stopping.IsCancellationRequested)

@@ -1,12 +1,8 @@
 namespace FastLog.Cluster.Node.Lifecycle;
 
 /// <summary>What a broker does next about its place in the cluster.</summary>
-internal abstract record LifecycleStep
+internal closed record LifecycleStep
 {
-    private LifecycleStep()
-    {
-    }
-
     /// <summary>Register with the active controller.</summary>
     /// <param name="PreviousEpoch">The epoch up to which its logs are whole; -1 when nobody knows.</param>
     public sealed record Register(long PreviousEpoch) : LifecycleStep;

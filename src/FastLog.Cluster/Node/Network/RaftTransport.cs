@@ -26,7 +26,7 @@ internal sealed class RaftTransport(PeerConnections peers) : IRaftTransport
             RaftRequest.RemoveVoter => AskAsync<RemoveRaftVoterResponse>(peer, request, cancellation),
             RaftRequest.UpdateVoter => AskAsync<UpdateRaftVoterResponse>(peer, request, cancellation),
             RaftRequest.ApiVersions => AskAsync<ApiVersionsResponse>(peer, request, cancellation),
-            _ => throw new ArgumentOutOfRangeException(nameof(request), request, "no request of the quorum"),
+            RaftRequest.UpgradeVoters => throw new ArgumentException("No node sends this to another.", nameof(request)),
         }).ConfigureAwait(false);
     }
 
