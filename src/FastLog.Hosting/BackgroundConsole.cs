@@ -146,7 +146,7 @@ internal sealed class BackgroundConsole : IAsyncDisposable
         }
 
         Lazy<RequestDelegate> serve = new(() =>
-            new CatalogEndpoint(_config, broker, tables.FindCatalogAsync, tables.FindOldBroker, _log).ServeAsync);
+            new CatalogEndpoint(_config, broker, tables.FindCatalogAsync, _log).ServeAsync);
         return http => serve.Value(http);
     }
 

@@ -267,7 +267,7 @@ internal sealed class BrokerRole : IAsyncDisposable
         SupportedFeature[] own =
         [
             FeatureLevels.ReplicaReports, FeatureLevels.Pulses, FeatureLevels.Handovers, FeatureLevels.Schemas,
-            CatalogTokenSupport.Feature, Deletions.Feature,
+            FeatureLevels.SignedTokens, Deletions.Feature,
         ];
         SupportedFeature[] store = _parts.Tiering is null ? [] : [FeatureLevels.RemoteStore];
         SupportedFeature[] unsynced =

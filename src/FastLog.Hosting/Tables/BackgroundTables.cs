@@ -53,10 +53,6 @@ internal sealed class BackgroundTables : IAsyncDisposable
         _ => throw CatalogRefusal.Unavailable("The catalog is not open. The broker's log says why."),
     };
 
-    /// <inheritdoc cref="TokenUpgrade.FindOldBroker"/>
-    public int? FindOldBroker() =>
-        TokenUpgrade.FindOldBroker(_node.Image.Brokers.ToArray().Where(broker => broker.Id != _node.NodeId));
-
     /// <summary>Stops the writers, whose partitions other brokers take. To be called before the broker ends.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -135,7 +131,8 @@ internal sealed class BackgroundTables : IAsyncDisposable
             TimeProvider = _options.Time,
         };
         var metrics = _config.HttpListeners.Count > 0 ? _server.AttachMetrics() : null;
-        return new TableService($"node-{_node.NodeId}", plan.Config, client, OwnRegistry, FindOldBroker, metrics);
+        return new TableService(
+            $"node-{_node.NodeId}", plan.Config, client, OwnRegistry, deletesOldKeys: true, metrics);
     }
 
     private SchemaRegistryOptions OwnRegistry() =>

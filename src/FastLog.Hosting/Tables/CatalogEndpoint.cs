@@ -14,16 +14,14 @@ namespace FastLog.Hosting.Tables;
 /// <param name="config">The settings of this process.</param>
 /// <param name="broker">Knows the users; null in a process apart, which has none.</param>
 /// <param name="findCatalogAsync">Gives null when there has never been a table.</param>
-/// <param name="findOldBroker">Gives a broker that would refuse a signed token, if there is one.</param>
 /// <param name="log">Hears why a request failed.</param>
 internal sealed class CatalogEndpoint(
     BrokerConfig config,
     RegistryAccess? broker,
     Func<Task<OwnCatalog?>> findCatalogAsync,
-    Func<int?> findOldBroker,
     ILogger log)
 {
-    private readonly CatalogLogins _logins = new(broker, findCatalogAsync, findOldBroker, TimeProvider.System, log);
+    private readonly CatalogLogins _logins = new(broker, findCatalogAsync, TimeProvider.System);
 
     public async Task ServeAsync(HttpContext http)
     {

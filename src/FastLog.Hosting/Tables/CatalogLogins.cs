@@ -6,26 +6,16 @@ using FastLog.Http;
 using FastLog.Iceberg.Catalogs;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
-using Microsoft.Extensions.Logging;
 
 namespace FastLog.Hosting.Tables;
 
 /// <summary>Who asks the catalog. The logins are those of the schema registry, and its own tokens.</summary>
 /// <param name="broker">Knows the users; null in a process apart, which has none.</param>
 /// <param name="findCatalogAsync">Gives the catalog whose ledger has the tokens' keys.</param>
-/// <param name="findOldBroker">Gives a broker that would refuse a signed token, if there is one.</param>
 /// <param name="time">The clock.</param>
-/// <param name="log">Hears of tokens that contain a password.</param>
-internal sealed class CatalogLogins(
-    RegistryAccess? broker,
-    Func<Task<OwnCatalog?>> findCatalogAsync,
-    Func<int?> findOldBroker,
-    TimeProvider time,
-    ILogger log)
+internal sealed class CatalogLogins(RegistryAccess? broker, Func<Task<OwnCatalog?>> findCatalogAsync, TimeProvider time)
 {
-    private readonly CatalogTokens _signed = new(findCatalogAsync, time);
-    private readonly EncryptedTokens _encrypted = new(findCatalogAsync, time);
-    private int _reportedBrokerId = -1;
+    private readonly CatalogTokens _tokens = new(findCatalogAsync, time);
 
     /// <summary>Null where there are no users.</summary>
     /// <exception cref="CatalogRefusal">The login is missing or wrong.</exception>
@@ -38,8 +28,7 @@ internal sealed class CatalogLogins(
 
         try
         {
-            return broker.AcceptsTokens && FindToken(http.Request) is { } token
-                && !CatalogTokens.IsOwn(token) && !EncryptedTokens.IsOwn(token)
+            return broker.AcceptsTokens && FindToken(http.Request) is { } token && !CatalogTokens.IsOwn(token)
                 ? await broker.IdentifyTokenAsync(token, BasicAuthentication.Read(http.Features).Address)
                 : await CheckAsync(await ReadLoginAsync(http), http);
         }
@@ -61,22 +50,7 @@ internal sealed class CatalogLogins(
         }
 
         var user = await CheckAsync(login, http);
-        if (login.Fits is not null || findOldBroker() is not { } oldId)
-        {
-            // An engine's token that holds at all brokers must not be replaced by one that holds only here.
-            return login.IsEncrypted && !await _signed.ShareKeyAsync(http.RequestAborted)
-                ? await _encrypted.IssueAsync(name, login.Password, http.RequestAborted)
-                : await _signed.IssueAsync(name, user?.Secret ?? [], http.RequestAborted);
-        }
-
-        if (Interlocked.Exchange(ref _reportedBrokerId, oldId) != oldId)
-        {
-            log.LogWarning(
-                "The catalog's tokens contain the encrypted password until broker {Id} is upgraded or unregistered",
-                oldId);
-        }
-
-        return await _encrypted.IssueAsync(name, login.Password, http.RequestAborted);
+        return await _tokens.IssueAsync(name, user?.Secret ?? [], http.RequestAborted);
     }
 
     public static string? FindToken(HttpRequest request) =>
@@ -87,18 +61,14 @@ internal sealed class CatalogLogins(
 
     private async Task<Login> ReadLoginAsync(HttpContext http)
     {
-        switch (FindToken(http.Request))
+        if (FindToken(http.Request) is { } token && CatalogTokens.IsOwn(token))
         {
-            case { } token when CatalogTokens.IsOwn(token):
-                var (claimed, fits) = await _signed.OpenAsync(token, http.RequestAborted);
-                return new Login(claimed, Password: "", fits);
-            case { } token when EncryptedTokens.IsOwn(token):
-                var (name, password) = await _encrypted.OpenAsync(token, http.RequestAborted);
-                return new Login(name, password, IsEncrypted: true);
-            default:
-                var reader = BasicAuthentication.Read(http.Features);
-                return new Login(reader.Name, reader.Password);
+            var (claimed, fits) = await _tokens.OpenAsync(token, http.RequestAborted);
+            return new Login(claimed, Password: "", fits);
         }
+
+        var reader = BasicAuthentication.Read(http.Features);
+        return new Login(reader.Name, reader.Password);
     }
 
     private async Task<HttpUser?> CheckAsync(Login login, HttpContext http)
@@ -123,7 +93,6 @@ internal sealed class CatalogLogins(
                 : "The user name or the password is wrong.");
     }
 
-    /// <summary>A name with its password, or with the check of a signed token.</summary>
-    private readonly record struct Login(
-        string? Name, string Password, Func<byte[], bool>? Fits = null, bool IsEncrypted = false);
+    /// <summary>A name with its password, or with the check of a token.</summary>
+    private readonly record struct Login(string? Name, string Password, Func<byte[], bool>? Fits = null);
 }

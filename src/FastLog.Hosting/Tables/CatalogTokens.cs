@@ -3,7 +3,6 @@ using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
 using FastLog.Iceberg.Catalogs;
-using FastLog.Iceberg.State;
 
 namespace FastLog.Hosting.Tables;
 
@@ -21,15 +20,11 @@ internal sealed class CatalogTokens(Func<Task<OwnCatalog?>> findCatalogAsync, Ti
     private const int SignatureBytes = HMACSHA256.HashSizeInBytes;
     private const int KeyIdBytes = 8, NameAt = KeyIdBytes + sizeof(long);
 
-    private readonly TokenKeyRing _keys = new(TokenKeyUse.Signing, findCatalogAsync);
+    private readonly TokenKeyRing _keys = new(findCatalogAsync);
 
     private long NowSeconds => time.GetUtcNow().ToUnixTimeSeconds();
 
     public static bool IsOwn(string token) => token.StartsWith(Prefix, StringComparison.Ordinal);
-
-    /// <summary>False if a failure of the ledger would make other brokers refuse a new token.</summary>
-    public async Task<bool> ShareKeyAsync(CancellationToken cancellation) =>
-        await _keys.ShareAsync(cancellation) is not null;
 
     /// <summary>A token that holds as long as <paramref name="secret"/> is the hash of the user's password.</summary>
     public async Task<string> IssueAsync(string name, byte[] secret, CancellationToken cancellation)

@@ -31,10 +31,9 @@ public static class TableProcess
             config.Iceberg with { IsWriter = true },
             client with { ClientId = TableService.ClientId, Logger = log },
             () => registry,
-            findOldBroker: null,
+            deletesOldKeys: false,
             scope);
-        var catalog = new CatalogEndpoint(
-            config, broker: null, () => Task.FromResult(service.Catalog), findOldBroker: () => null, log);
+        var catalog = new CatalogEndpoint(config, broker: null, () => Task.FromResult(service.Catalog), log);
         await using var http = sockets.EndPoints.Count > 0
             ? await HttpConsole.StartAsync(sockets, scope, log, catalog.ServeAsync)
             : null;

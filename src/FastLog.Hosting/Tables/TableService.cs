@@ -20,15 +20,15 @@ internal sealed class TableService : IAsyncDisposable
     private readonly SchemaRegistryClient _registry;
     private readonly Meter _meter;
     private readonly TableWorker? _worker;
-    private readonly Task _upgrading;
+    private readonly Task _deletingKeys;
     private readonly CancellationTokenSource _stop = new();
 
     /// <param name="name">Distinguishes this writer from the others.</param>
     /// <param name="config">Has a catalog or a warehouse.</param>
     /// <param name="client">The way to the brokers, with the logger and the clock.</param>
     /// <param name="usualRegistry">Asked for unless <paramref name="config"/> names a registry.</param>
-    /// <param name="findOldBroker">For the <see cref="TokenUpgrade"/>; null in a process apart, which cannot know.
-    /// </param>
+    /// <param name="deletesOldKeys">Whether to delete the <see cref="OldTokenKeys"/>. That alters a topic's config,
+    /// for which a process apart needs no right.</param>
     /// <param name="metricsScope">The scope of the meters that this process exports.</param>
     /// <exception cref="ConfigException">The settings cannot be used.</exception>
     public TableService(
@@ -36,7 +36,7 @@ internal sealed class TableService : IAsyncDisposable
         IcebergConfig config,
         ClientOptions client,
         Func<SchemaRegistryOptions> usualRegistry,
-        Func<int?>? findOldBroker,
+        bool deletesOldKeys,
         object? metricsScope)
     {
         _ledger = new TableLedger(client);
@@ -45,9 +45,9 @@ internal sealed class TableService : IAsyncDisposable
             ? usualRegistry()
             : new SchemaRegistryOptions { Urls = config.RegistryUrls, BasicUserInfo = config.RegistryUserInfo?.Value });
         _meter = new Meter(new MeterOptions("FastLog.Iceberg") { Scope = metricsScope });
-        _upgrading = findOldBroker is null
-            ? Task.CompletedTask
-            : new TokenUpgrade(_ledger, findOldBroker, client.TimeProvider, client.Logger).RunAsync(_stop.Token);
+        _deletingKeys = deletesOldKeys
+            ? OldTokenKeys.KeepDeletingAsync(_ledger, client.TimeProvider, client.Logger, _stop.Token)
+            : Task.CompletedTask;
         if (config.IsWriter)
         {
             client.Logger.LogInformation(
@@ -71,7 +71,7 @@ internal sealed class TableService : IAsyncDisposable
     {
         await _stop.CancelAsync();
         await (Writing ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _upgrading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _deletingKeys.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _meter.Dispose();
         _registry.Dispose();
         _lake.Dispose();

@@ -1,13 +1,12 @@
 using System.Security.Cryptography;
 using FastLog.Client;
 using FastLog.Iceberg.Catalogs;
-using FastLog.Iceberg.State;
 
 namespace FastLog.Hosting.Tables;
 
-/// <summary>The keys of one kind of token. They are in the ledger, since engines do not log in again when they meet
+/// <summary>The keys that sign tokens. They are in the ledger, since engines do not log in again when they meet
 /// another broker. Thread-safe.</summary>
-internal sealed class TokenKeyRing(TokenKeyUse use, Func<Task<OwnCatalog?>> findCatalogAsync)
+internal sealed class TokenKeyRing(Func<Task<OwnCatalog?>> findCatalogAsync)
 {
     private const int KeyBytes = 32;
 
@@ -28,11 +27,9 @@ internal sealed class TokenKeyRing(TokenKeyUse use, Func<Task<OwnCatalog?>> find
         return _sharedKeys.FirstOrDefault(fits);
     }
 
-    /// <summary>The key for a new token.</summary>
-    public async Task<byte[]> ChooseAsync(CancellationToken cancellation) => await ShareAsync(cancellation) ?? _ownKey;
-
-    /// <summary>The ledger's key, which is stored if need be. Null if the ledger fails before one is known.</summary>
-    public async Task<byte[]?> ShareAsync(CancellationToken cancellation)
+    /// <summary>The key for a new token: the ledger's, which is stored if need be. If the ledger fails before one is
+    /// known, the token holds only here.</summary>
+    public async Task<byte[]> ChooseAsync(CancellationToken cancellation)
     {
         try
         {
@@ -41,7 +38,7 @@ internal sealed class TokenKeyRing(TokenKeyUse use, Func<Task<OwnCatalog?>> find
         catch (Exception e) when (e is CatalogException or CatalogRefusal)
         {
             // Iceberg's Java library never logs in again after a renewal has failed.
-            return _sharedKeys.FirstOrDefault();
+            return _sharedKeys.FirstOrDefault(_ownKey);
         }
 
         if (_sharedKeys is [var shared, ..])
@@ -51,14 +48,14 @@ internal sealed class TokenKeyRing(TokenKeyUse use, Func<Task<OwnCatalog?>> find
 
         try
         {
-            await ((await findCatalogAsync())?.AddTokenKeyAsync(use, _ownKey, cancellation) ?? Task.CompletedTask);
-            return _ownKey;
+            await ((await findCatalogAsync())?.AddSigningKeyAsync(_ownKey, cancellation) ?? Task.CompletedTask);
         }
         catch (Exception e) when (e is KafkaException or CatalogRefusal)
         {
             // A mirror's ledger takes no records. As before the first table, a token then holds only here.
-            return null;
         }
+
+        return _ownKey;
     }
 
     // Requests without a login get here, so they share one read, and cannot queue up before the writers' commits.
@@ -70,7 +67,7 @@ internal sealed class TokenKeyRing(TokenKeyUse use, Func<Task<OwnCatalog?>> find
         }
 
         async Task ReadAsync() => _sharedKeys = await findCatalogAsync() is { } catalog
-            ? [.. (await catalog.ReadTokenKeysAsync(use, CancellationToken.None)).Where(key => key.Length == KeyBytes)]
+            ? [.. (await catalog.ReadSigningKeysAsync(CancellationToken.None)).Where(key => key.Length == KeyBytes)]
             : [];
     }
 }

@@ -34,11 +34,11 @@ public sealed class OwnCatalog(TableLedger ledger, ITableFiles files, string fol
         && location[^FolderIdLength..].All(char.IsAsciiHexDigitLower);
 
     /// <summary>The keys that all who serve this catalog share for their access tokens.</summary>
-    public async Task<IEnumerable<byte[]>> ReadTokenKeysAsync(TokenKeyUse use, CancellationToken cancellation) =>
-        (await ReadLedgerAsync(cancellation)).TokenKeysFor(use).Select(key => key.Value);
+    public async Task<IEnumerable<byte[]>> ReadSigningKeysAsync(CancellationToken cancellation) =>
+        (await ReadLedgerAsync(cancellation)).TokenKeysOf(LedgerRecord.SigningKeyKind).Select(key => key.Value);
 
-    public Task AddTokenKeyAsync(TokenKeyUse use, byte[] key, CancellationToken cancellation) =>
-        ledger.AddTokenKeyAsync(use, key, cancellation);
+    public Task AddSigningKeyAsync(byte[] key, CancellationToken cancellation) =>
+        ledger.AddSigningKeyAsync(key, cancellation);
 
     public async Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellation) =>
         [.. (await ReadLedgerAsync(cancellation)).StoredTables];

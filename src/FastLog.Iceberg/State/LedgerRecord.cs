@@ -26,8 +26,6 @@ public sealed record LedgerRecord(string Key, byte[]? Value)
 
     public static string StatusKey(string table, string writer) => $"{StatusKind}/{table}/{writer}";
 
-    public static string KindOf(TokenKeyUse use) => use == TokenKeyUse.Signing ? SigningKeyKind : EncryptionKeyKind;
-
     public static string KeyOf(TablePointer pointer) =>
         $"{PointerKind}/{pointer.Table}/{pointer.Version}/{pointer.Nonce:N}";
 
@@ -42,7 +40,7 @@ public sealed record LedgerRecord(string Key, byte[]? Value)
 
     public static LedgerRecord Of(TableDrop drop) => Of(KeyOf(drop), drop);
 
-    public static LedgerRecord OfTokenKey(TokenKeyUse use, Guid id, byte[] key) => Of($"{KindOf(use)}/{id:N}", key);
+    public static LedgerRecord OfSigningKey(Guid id, byte[] key) => Of($"{SigningKeyKind}/{id:N}", key);
 
     public static LedgerRecord Of(WriterStatus status) => Of(StatusKey(status.Table, status.WriterId), status);
 

@@ -37,8 +37,8 @@ public sealed record LedgerState
         [.. Statuses.Values.Where(status => status.Table == table)];
 
     /// <summary>Keys for the access tokens of FastLog's own catalog, by the keys of their records.</summary>
-    public IEnumerable<KeyValuePair<string, byte[]>> TokenKeysFor(TokenKeyUse use) =>
-        TokenKeys.Where(key => key.Key.StartsWith($"{LedgerRecord.KindOf(use)}/", StringComparison.Ordinal));
+    public IEnumerable<KeyValuePair<string, byte[]>> TokenKeysOf(string kind) =>
+        TokenKeys.Where(key => key.Key.StartsWith($"{kind}/", StringComparison.Ordinal));
 
     /// <summary>The first proposal of the highest version, unless its table was dropped.</summary>
     public TablePointer? PointerOf(string table) => ProposalsOf(table)

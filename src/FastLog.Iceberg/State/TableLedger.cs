@@ -67,15 +67,15 @@ public sealed class TableLedger(ILedgerLog log, TimeProvider? time = null) : IAs
     public Task PutAsync(TableDrop drop, CancellationToken cancellation) =>
         log.AppendAsync(LedgerRecord.Of(drop), cancellation);
 
-    public Task AddTokenKeyAsync(TokenKeyUse use, byte[] key, CancellationToken cancellation) =>
-        log.AppendAsync(LedgerRecord.OfTokenKey(use, Guid.NewGuid(), key), cancellation);
+    public Task AddSigningKeyAsync(byte[] key, CancellationToken cancellation) =>
+        log.AppendAsync(LedgerRecord.OfSigningKey(Guid.NewGuid(), key), cancellation);
 
-    /// <summary>Deletes the keys that encrypt tokens, and has compaction erase them.</summary>
+    /// <summary>Deletes the keys that encrypted the tokens of release 0.7.0, and has compaction erase them.</summary>
     /// <returns>Whether this call has deleted a key.</returns>
     public async Task<bool> DestroyEncryptionKeysAsync(CancellationToken cancellation)
     {
         var state = await ReadAsync(cancellation).ConfigureAwait(false);
-        var keys = state.TokenKeysFor(TokenKeyUse.Encryption).Select(key => key.Key).ToList();
+        var keys = state.TokenKeysOf(LedgerRecord.EncryptionKeyKind).Select(key => key.Key).ToList();
         if (keys.Count > 0)
         {
             // The deadline comes first, so that no failure leaves a deleted key without it.

@@ -136,6 +136,12 @@ public static class FeatureLevels
     /// </summary>
     public static SupportedFeature Schemas { get; } = new("fastlog.schemas", 0, 1);
 
+    /// <summary>
+    /// What a broker announces beside them: its Iceberg catalog takes signed tokens. Only brokers of 0.9.0 look for it.
+    /// Without it they would issue tokens that contain the password.
+    /// </summary>
+    public static SupportedFeature SignedTokens { get; } = new("fastlog.signed.catalog.tokens", 0, 1);
+
     /// <summary>What a broker announces beside them when it has an object store. No cluster has a level of it.</summary>
     public static SupportedFeature RemoteStore { get; } = new("fastlog.remote.store", 0, 1);
 

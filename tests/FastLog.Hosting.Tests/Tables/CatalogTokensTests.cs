@@ -1,9 +1,9 @@
 using System.Buffers.Text;
+using System.Text;
 using FastLog.Client;
 using FastLog.Hosting.Tables;
 using FastLog.Iceberg.Catalogs;
 using FastLog.Iceberg.State;
-using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FastLog.Hosting.Tests.Tables;
@@ -13,16 +13,12 @@ public sealed class CatalogTokensTests : IAsyncLifetime, IDisposable
 {
     private const string Prefix = "fastlog2-";
 
-    // Release 0.7.0 has issued this token for bob:b, with this key.
-    private const string OldKey = "Eg+Vhk6XfXTRw5gN0mX015QNxFvfe/3SVy0LE3DUIP4=";
-    private const string OldToken = "fastlog-sFCuaUJIIh2fnhWoW5RvjJvj3f78DwTqFxZPPFyjSVRm9orJ62i7tS"
-        + "uz3HqYAdj33dAoB5JiONfrSBxwZOXxOA2lMvp6F_1w7rkgDMX4BTloTs-7yw";
-
     private static readonly byte[] Secret = [1, 2, 3];
 
     private readonly ScratchDirectory _scratch = new(isInMemory: true);
     private readonly ManualClock _clock = new();
     private NodeHost _node = null!;
+    private LedgerTopic _topic = null!;
     private TableLedger _ledger = null!;
     private Lake _lake = null!;
 
@@ -31,7 +27,8 @@ public sealed class CatalogTokensTests : IAsyncLifetime, IDisposable
     public async ValueTask InitializeAsync()
     {
         _node = await NodeHost.StartAsync($"{_scratch.Path}/data", ["iceberg.writer.enable=false"]);
-        _ledger = new TableLedger(new LedgerTopic(new AdminClient(Client), Client), _clock);
+        _topic = new LedgerTopic(new AdminClient(Client), Client);
+        _ledger = new TableLedger(_topic, _clock);
         await _ledger.CreateTopicAsync(Wait.Timeout());
         _lake = Lake.Open(new() { WarehouseUrl = $"file://{_scratch.Path}/lake" }, _ledger, _clock);
     }
@@ -59,7 +56,7 @@ public sealed class CatalogTokensTests : IAsyncLifetime, IDisposable
         var (name, fits) = await other.OpenAsync(token, Wait.Timeout());
         Assert.Equal(("bob", true, false, false), (name, fits(Secret), fits([1, 2, 4]), fits([])));
         Assert.Equal(token.Length, (await one.IssueAsync("bob", new byte[64], Wait.Timeout())).Length);
-        Assert.Empty(await _lake.Own!.ReadTokenKeysAsync(TokenKeyUse.Encryption, Wait.Timeout()));
+        Assert.Empty(await ReadOldKeysAsync());
         await Assert.ThrowsAsync<CatalogRefusal>(() => other.OpenAsync(token[..56], Wait.Timeout()));
         await Assert.ThrowsAsync<CatalogRefusal>(() => other.OpenAsync($"{token}!", Wait.Timeout()));
         _clock.Advance(TimeSpan.FromSeconds(CatalogTokens.LifetimeSeconds));
@@ -99,62 +96,53 @@ public sealed class CatalogTokensTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task The_old_key_is_destroyed_when_its_last_token_has_expired()
     {
-        await _ledger.AddTokenKeyAsync(TokenKeyUse.Encryption, Convert.FromBase64String(OldKey), Wait.Timeout());
-        await _ledger.AddTokenKeyAsync(TokenKeyUse.Signing, new byte[32], Wait.Timeout());
-        int? oldBroker = 2;
-        var upgrade = new TokenUpgrade(_ledger, () => oldBroker, _clock, NullLogger.Instance);
+        // Release 0.7.0 stored its key in this form.
+        const string OldKey = """{"version":1,"value":"Eg+Vhk6XfXTRw5gN0mX015QNxFvfe/3SVy0LE3DUIP4="}""";
+        await _topic.AppendAsync(new($"token-key/{Guid.NewGuid():N}", Encoding.UTF8.GetBytes(OldKey)), Wait.Timeout());
+        await _ledger.AddSigningKeyAsync(new byte[32], Wait.Timeout());
+        using var stop = new CancellationTokenSource();
+        var deleting = OldTokenKeys.KeepDeletingAsync(_ledger, _clock, NullLogger.Instance, stop.Token);
 
-        await StepAfterAsync(2 * TokenUpgrade.KeysKeptFor);
-        oldBroker = null;
-        await StepAfterAsync(TimeSpan.FromSeconds(CatalogTokens.LifetimeSeconds));
-        Assert.Equal(("bob", "b"), await OpenOldAsync());
+        _clock.Advance(TimeSpan.FromSeconds(CatalogTokens.LifetimeSeconds));
+        Assert.Single(await ReadOldKeysAsync());
+        Assert.Equal([new byte[32]], await _lake.Own!.ReadSigningKeysAsync(Wait.Timeout()));
 
-        await StepAfterAsync(TokenUpgrade.KeysKeptFor - TimeSpan.FromSeconds(CatalogTokens.LifetimeSeconds));
-        await Assert.ThrowsAsync<CatalogRefusal>(OpenOldAsync);
-        Assert.Single(await _lake.Own!.ReadTokenKeysAsync(TokenKeyUse.Signing, Wait.Timeout()));
+        _clock.Advance(OldTokenKeys.KeptFor - TimeSpan.FromSeconds(CatalogTokens.LifetimeSeconds));
+        await Wait.UntilAsync(async () => await ReadOldKeysAsync() is []);
 
-        // The broker restarts.
-        upgrade = new TokenUpgrade(_ledger, () => null, _clock, NullLogger.Instance);
-        await StepAfterAsync(TokenUpgrade.KeysKeptFor);
+        Assert.Single(await _lake.Own.ReadSigningKeysAsync(Wait.Timeout()));
         await using var admin = new AdminClient(Client);
         await Wait.UntilAsync(async () =>
             (await admin.DescribeConfigsAsync(ConfigResourceType.Topic, TableLedger.Topic))
                 .Any(config => config is { Name: "max.compaction.lag.ms", Value: "3600000" }));
-
-        Task StepAfterAsync(TimeSpan pause)
-        {
-            _clock.Advance(pause);
-            return upgrade.StepAsync(Wait.Timeout());
-        }
-
-        // By this clock the token has not expired.
-        Task<(string, string)> OpenOldAsync() =>
-            new EncryptedTokens(FindCatalogAsync, new ManualClock()).OpenAsync(OldToken, Wait.Timeout());
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => deleting);
     }
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task An_encrypted_token_is_renewed_as_such_until_the_signing_key_is_in_the_ledger(bool canRead)
+    public async Task A_token_holds_only_at_its_broker_until_the_key_is_in_the_ledger(bool canRead)
     {
         var (isFailing, callsCount) = (true, 0);
-        var logins = new CatalogLogins(null, FindOrFailAsync, () => null, _clock, NullLogger.Instance);
-        var elsewhere = new EncryptedTokens(FindCatalogAsync, _clock);
-        var http = new DefaultHttpContext();
-        http.Request.Headers.Authorization = $"Bearer {await elsewhere.IssueAsync("bob", "b", Wait.Timeout())}";
+        CatalogTokens one = new(FindOrFailAsync, _clock), other = new(FindCatalogAsync, _clock);
 
-        var again = await logins.GrantAsync(null, "", http);
+        var token = await one.IssueAsync("bob", Secret, Wait.Timeout());
 
-        Assert.Equal(("bob", "b"), await elsewhere.OpenAsync(again, Wait.Timeout()));
+        Assert.Equal("bob", (await one.OpenAsync(token, Wait.Timeout())).Name);
+        await Assert.ThrowsAsync<CatalogRefusal>(() => other.OpenAsync(token, Wait.Timeout()));
         isFailing = false;
-        var signed = await logins.GrantAsync(null, "", http);
-        Assert.Equal("bob", (await new CatalogTokens(FindCatalogAsync, _clock).OpenAsync(signed, Wait.Timeout())).Name);
+        await one.IssueAsync("eve", Secret, Wait.Timeout());
+        Assert.Equal("bob", (await other.OpenAsync(token, Wait.Timeout())).Name);
 
-        // The first call opens the token, the second reads the signing keys, and the third stores one.
-        Task<OwnCatalog?> FindOrFailAsync() => isFailing && ++callsCount > (canRead ? 2 : 1)
+        // The first call reads the keys, and the second stores one.
+        Task<OwnCatalog?> FindOrFailAsync() => isFailing && ++callsCount > (canRead ? 1 : 0)
             ? throw CatalogRefusal.Unavailable("The catalog is not open.")
             : FindCatalogAsync();
     }
+
+    private async Task<KeyValuePair<string, byte[]>[]> ReadOldKeysAsync() =>
+        [.. (await _ledger.ReadAsync(Wait.Timeout())).TokenKeysOf(LedgerRecord.EncryptionKeyKind)];
 
     private Task<OwnCatalog?> FindCatalogAsync() => Task.FromResult(_lake.Own);
 }

@@ -7,13 +7,11 @@ using FastLog.Hosting.Tables;
 using FastLog.Iceberg.State;
 using FastLog.Network;
 using FastLog.Protocol;
-using FastLog.Protocol.Messages;
 using FastLog.Schemas;
 using FastLog.Schemas.Rest;
 using FastLog.Security;
 using FastLog.Security.Authorization;
 using Microsoft.Extensions.Logging.Abstractions;
-using FeatureLevels = FastLog.Metadata.Images.FeatureLevels;
 
 namespace FastLog.Hosting.Tests.Tables;
 
@@ -160,38 +158,20 @@ public sealed class HostedTablesTests : IDisposable
     }
 
     [Fact]
-    public async Task An_engine_keeps_encrypted_tokens_until_no_broker_needs_them()
+    public async Task An_encrypted_token_is_refused_and_the_release_before_is_told_to_issue_none()
     {
-        await using var node = await StartAsync([.. Secured, $"iceberg.warehouse.url=file://{_scratch.Path}/lake"]);
-        await using var admin = new AdminClient(AdminOf(node));
+        // Release 0.7.0 has issued this token for bob:b.
+        const string OldToken = "fastlog-sFCuaUJIIh2fnhWoW5RvjJvj3f78DwTqFxZPPFyjSVRm9orJ62i7tS"
+            + "uz3HqYAdj33dAoB5JiONfrSBxwZOXxOA2lMvp6F_1w7rkgDMX4BTloTs-7yw";
+        await using var node = await StartAsync(Secured);
         using var engine = HttpOf(node.HttpEndPoints[0].Port);
-        var old = new BrokerRegistrationRequest
-        {
-            BrokerId = 9,
-            ClusterId = node.ClusterId,
-            IncarnationId = Guid.NewGuid(),
-        };
-        old.LogDirs.Add(Guid.NewGuid());
-        foreach (var supported in FeatureLevels.Supported.Append(FeatureLevels.Schemas))
-        {
-            var feature = old.Features.Add();
-            (feature.Name, feature.MinSupportedVersion, feature.MaxSupportedVersion) = supported;
-        }
+        engine.DefaultRequestHeaders.Authorization = new("Bearer", OldToken);
 
-        Assert.Equal(ErrorCode.None, (await node.Server.Node.ControllerApis.RegisterBrokerAsync(old)).ErrorCode);
-        await Wait.UntilAsync(() => node.Server.Image.FindBroker(old.BrokerId) is not null);
-        Assert.Null(await LogInAsync(engine, $"{Credentials}bob&client_secret=b"));
-        Assert.Null(await RenewAsync(engine));
-        Assert.True(EncryptedTokens.IsOwn(engine.DefaultRequestHeaders.Authorization!.Parameter!));
-
-        await admin.UnregisterBrokerAsync(old.BrokerId);
-        await Wait.UntilAsync(() => node.Server.Image.FindBroker(old.BrokerId) is null);
-
-        Assert.Empty(await ListAsync(engine));
-        Assert.Null(await RenewAsync(engine));
-        Assert.True(CatalogTokens.IsOwn(engine.DefaultRequestHeaders.Authorization!.Parameter!));
-        Assert.Empty(await ListAsync(engine));
-        Assert.Null(TokenUpgrade.FindOldBroker(node.Server.Image.Brokers.ToArray()));
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(engine, "GET", TableList));
+        Assert.Equal("invalid_client", await RenewAsync(engine));
+        Assert.Contains(
+            node.Server.Image.FindBroker(node.Config.NodeId)!.Features,
+            feature => feature.Name == "fastlog.signed.catalog.tokens");
     }
 
     [Fact]

@@ -14,7 +14,7 @@ public sealed class KeyErasureTests
         var (clock, attemptsCount) = (new ManualClock(), 0);
         await using var log = new MemoryLedgerLog();
         log.BeforeDeadline = () => ++attemptsCount == 1 ? throw new IOException("No answer.") : Task.CompletedTask;
-        log.Add(LedgerRecord.OfTokenKey(TokenKeyUse.Encryption, Guid.NewGuid(), new byte[32]));
+        log.Add(LedgerRecord.OfSigningKey(Guid.Empty, new byte[32]) with { Key = $"token-key/{Guid.NewGuid():N}" });
 
         await Assert.ThrowsAsync<IOException>(DestroyAfterRestartAsync);
         Assert.True(await DestroyAfterRestartAsync());
