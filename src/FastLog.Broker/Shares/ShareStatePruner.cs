@@ -42,8 +42,7 @@ internal sealed class ShareStatePruner(CoordinatorContext context, ShardTable<Sh
         }
 
         if (!_hasWarned && IsCompacted && shards.Runners.Any()
-            && Image.Features.GetValueOrDefault(FeatureLevels.ShareVersion) > 0
-            && FeatureLevels.CanBrokersReadKafkaShareRecords(Image))
+            && Image.Features.GetValueOrDefault(FeatureLevels.ShareVersion) > 0)
         {
             _hasWarned = true;
             context.Logger.LogWarning(

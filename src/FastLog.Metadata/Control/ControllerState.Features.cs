@@ -84,8 +84,7 @@ public sealed partial class ControllerState
     private static IEnumerable<ConfigRecord> StopCompactingShareState(MetadataImage image)
     {
         var topic = new ConfigResource(ConfigResourceType.Topic, InternalTopics.ShareGroupState);
-        // An older FastLog never prunes the topic, which would grow for ever.
-        return image.FindTopic(topic.Name) is not { } found || !FeatureLevels.CanBrokersReadKafkaShareRecords(image)
+        return image.FindTopic(topic.Name) is not { } found
             ? []
             : InternalTopics.PrunedShareState
                 .Where(config => found.Overrides.GetValueOrDefault(config.Name) != config.Value)

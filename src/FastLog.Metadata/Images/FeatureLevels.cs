@@ -151,29 +151,11 @@ public static class FeatureLevels
     /// </summary>
     /// <param name="image">The cluster.</param>
     public static bool UsesKafkaShareRecords(MetadataImage image) => image.Features.GetValueOrDefault(ShareVersion) > 0
-        && CanBrokersReadKafkaShareRecords(image) && !InternalTopics.IsShareStateCompacted(image);
+        && !InternalTopics.IsShareStateCompacted(image);
 
     /// <summary>Whether every broker knows the state of a dead letter, which Kafka does from 4.4 on.</summary>
     /// <param name="image">The cluster.</param>
     public static bool KnowsDeadLetters(MetadataImage image) => image.Features.GetValueOrDefault(ShareVersion) > 1;
-
-    /// <summary>
-    /// False while a broker is registered that reads only FastLog's own records of share groups. That release supports
-    /// share.version 1 too, and is known by its metadata.version.
-    /// </summary>
-    /// <param name="image">The cluster.</param>
-    public static bool CanBrokersReadKafkaShareRecords(MetadataImage image)
-    {
-        foreach (var broker in image.Brokers)
-        {
-            if (!broker.Features.Any(f => f is { Name: MetadataVersion, MaxLevel: > InitialMetadataVersion }))
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
 
     /// <summary>The lowest metadata.version that can hold all that a level may have written.</summary>
     internal static short LowestWithoutLoss(short level) => level switch

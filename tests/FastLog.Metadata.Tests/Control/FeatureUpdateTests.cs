@@ -159,9 +159,9 @@ public sealed class FeatureUpdateTests
     }
 
     [Theory]
-    [InlineData(25, true)]
-    [InlineData(29, false)]
-    public void Share_state_stays_compacted_while_a_broker_cannot_prune_it(short metadataVersionMax, bool isCompacted)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Share_state_stays_compacted_while_a_broker_cannot_prune_it(bool isKafka40)
     {
         _cluster.Create(new NewTopic
         {
@@ -171,11 +171,15 @@ public sealed class FeatureUpdateTests
         });
         _cluster.Register(TestCluster.Registration(1) with
         {
-            Features = [new("share.version", 0, 1), new("metadata.version", 7, metadataVersionMax)],
+            Features = isKafka40
+                ? [new("metadata.version", 7, 25)]
+                : [new("share.version", 0, 1), new("metadata.version", 7, 29)],
         });
 
-        Assert.Equal(ErrorCode.None, Update(("share.version", 1, Up)).Error);
-        Assert.Equal(isCompacted, InternalTopics.IsShareStateCompacted(_cluster.Image));
+        var error = Update(("share.version", 1, Up)).Error;
+
+        Assert.Equal(isKafka40 ? ErrorCode.InvalidUpdateVersion : ErrorCode.None, error);
+        Assert.Equal(isKafka40, InternalTopics.IsShareStateCompacted(_cluster.Image));
     }
 
     [Fact]
