@@ -51,7 +51,7 @@ internal static partial class TablePaths
             long.Parse($"{id:N}".AsSpan(0, TimeDigits), NumberStyles.HexNumber, CultureInfo.InvariantCulture))
         : null;
 
-    // Release 0.7.0 reads by spec 0 whatever it takes for its own, so the manifests of other specs must look foreign.
+    // The name tells schema and spec, so that only manifests which agree in both are merged.
     private static string ManifestEndOf(TableMetadata table, TableSchema schema) =>
         table.Partitioning.SpecId == 0 ? $"-m{schema.Id}.avro" : $"-m{schema.Id}s{table.Partitioning.SpecId}.avro";
 

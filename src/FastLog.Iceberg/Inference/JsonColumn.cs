@@ -9,10 +9,7 @@ namespace FastLog.Iceberg.Inference;
 /// A column as plain JSON sees it. The table's schema is all that inference remembers, so every writer comes to the
 /// same columns. One that a user has given a type of their own takes no value.
 /// </summary>
-/// <remarks>
-/// Columns that name the same field are its first and its seconds. Release 0.7.0 sees only the first, and writes no
-/// map, so both releases can write one table.
-/// </remarks>
+/// <remarks>Columns that name the same field are its first and its seconds.</remarks>
 internal sealed class JsonColumn
 {
     /// <summary>In each struct, the properties that no first column takes, as JSON text.</summary>

@@ -17,7 +17,7 @@ public sealed record LedgerRecord(string Key, byte[]? Value)
 
     private const int FormatVersion = 1;
 
-    // Earlier releases skip a definition of this version. They would otherwise write its table without its options.
+    // A definition is stored in the lowest version that has all its options.
     private const int OptionsVersion = 2;
 
     public bool HasLaterFormat => Parse<JsonElement>() is { Version: > FormatVersion };

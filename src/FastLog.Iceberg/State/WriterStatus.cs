@@ -18,13 +18,13 @@ public sealed record WriterStatus(string Table, string WriterId)
     /// <summary>That of the whole table, so that a report needs neither catalog nor store.</summary>
     public TableProgress? Progress { get; init; }
 
-    /// <summary>Those of the whole table. Null from an earlier release.</summary>
+    /// <summary>Those of the whole table. Null if they are not known.</summary>
     public IReadOnlyList<Misfit>? Misfits { get; init; }
 
     public string? Error { get; init; }
 
     /// <summary>That of the stored table, which its definition cannot change.</summary>
-    /// <remarks>Only day or hour: release 0.7.0 drops a status with any other value.</remarks>
+    /// <remarks>Only day or hour, since reports show it as a part of the definition, which has no others.</remarks>
     public TimeGrain? Partitioning { get; init; }
 
     /// <summary>What only a writer can see, and does not stop it yet.</summary>

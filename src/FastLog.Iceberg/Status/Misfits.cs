@@ -6,7 +6,7 @@ namespace FastLog.Iceberg.Status;
 
 /// <summary>
 /// The misfits of a table, which all writers add up in a property with each commit. They are no part of its progress,
-/// since every snapshot repeats that, and earlier releases would drop them from it.
+/// since every snapshot repeats that.
 /// </summary>
 public static class Misfits
 {

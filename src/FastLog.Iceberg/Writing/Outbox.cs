@@ -46,8 +46,7 @@ internal sealed record Outbox(Guid Sender, Guid Receiver, long Number, IReadOnly
     public bool IsPendingFor(TableMetadata rejected) => rejected.Uuid == Receiver
         && long.Parse(rejected.Properties.GetValueOrDefault(DeliveredKey, "0"), CultureInfo.InvariantCulture) < Number;
 
-    /// <summary>Release 0.7.0 would deliver any files by spec 0, so those of another get a form that it refuses.
-    /// </summary>
+    /// <summary>The stored form, which nests the files of any spec but 0 in an object of their own.</summary>
     public string ToJson(int specId)
     {
         var files = Files.ToJsonArray(file => file.ToJson());

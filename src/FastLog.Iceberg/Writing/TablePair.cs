@@ -30,7 +30,7 @@ internal sealed class TablePair
 
     public TableMetadata Main { get; private set; }
 
-    /// <summary>Written by spec 0 while that exists, since release 0.7.0 can deliver no other outbox.</summary>
+    /// <summary>Written by spec 0 while that exists, whatever its owner has made the default.</summary>
     public TableMetadata Rejected
     {
         get;

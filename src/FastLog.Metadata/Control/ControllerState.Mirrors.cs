@@ -8,7 +8,7 @@ namespace FastLog.Metadata.Control;
 /// <content>AlterMirror: what operators do to a mirror as a whole.</content>
 public sealed partial class ControllerState
 {
-    // A controller of 0.7.0 refuses every change of a mirror that has more, even its deletion.
+    // Every node holds the notes in memory. A controller of 0.9.0 refuses every change of a mirror that has more.
     private const int MirrorNotesMax = 100_000;
 
     /// <summary>The mirror as a request to create or update it would leave it.</summary>

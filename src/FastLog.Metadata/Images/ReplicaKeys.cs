@@ -20,7 +20,7 @@ public static class ReplicaKeys
 
     private const string FeaturePrefix = "fastlog.file.";
 
-    // Tells a broker whose file sets none of the keys from one of Kafka or 0.8.0, which registers none.
+    // Tells a broker whose file sets none of the keys from one of Kafka, which registers none.
     private static readonly SupportedFeature Telling = new("fastlog.file", 0, 1);
 
     private static readonly string[] All =

@@ -223,7 +223,7 @@ public sealed class OwnersTableTests : IDisposable
         await FeedAsync(appender);
         await FeedAsync(appender);
 
-        // That is how release 0.7.0 reads the files.
+        // The stored form for spec 0.
         Assert.Single(JsonNode.Parse(appender.Tables.Main.Properties[Outbox.Key])!.Items("files"));
         var (rejected, reader) = (appender.Tables.Rejected, new SnapshotReader(_lake.Files));
         var manifests = await reader.ReadManifestsAsync(rejected, rejected.CurrentSnapshot, Token);
@@ -242,9 +242,9 @@ public sealed class OwnersTableTests : IDisposable
         await Assert.ThrowsAsync<CommitUnknownException>(() => FeedAsync(dying));
         _owner.TakesCommit = _ => true;
 
-        // That is how release 0.7.0 reads the files, which it would take for those of spec 0.
+        // The stored form for any other spec.
         var outbox = JsonNode.Parse(dying.Tables.Main.Properties[Outbox.Key])!;
-        Assert.Throws<InvalidDataException>(() => outbox.Items("files"));
+        Assert.Single(outbox["files"]!.Items("files"));
 
         _owner.Repartition(RejectedName, Time, "month");
         _owner.Tables[RejectedName]["partition-specs"]!.AsArray().RemoveAt(0);

@@ -31,7 +31,7 @@ public sealed class TableLedgerTests
     }
 
     [Fact]
-    public void Only_a_definition_whose_options_an_earlier_release_would_ignore_has_a_later_format()
+    public void A_definition_is_stored_in_the_lowest_version_that_has_its_options()
     {
         var typed = Orders with { Values = ValueMode.Schema };
         TableDefinition[] tables =
