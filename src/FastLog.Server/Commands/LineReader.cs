@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace FastLog.Server.Commands;
 
 /// <summary>
@@ -18,8 +20,6 @@ internal sealed class LineReader(Stream input, int lineBytesMax, bool isRaw = fa
     private int _start;
     private int _end;
     private int _searched;
-
-    private static ReadOnlySpan<byte> Utf8Mark => [0xEF, 0xBB, 0xBF];
 
     /// <summary>The number of the line that was taken last, from 1 on.</summary>
     public long LineNumber { get; private set; }
@@ -108,7 +108,7 @@ internal sealed class LineReader(Stream input, int lineBytesMax, bool isRaw = fa
                 RefuseCarriageReturns(line);
             }
 
-            line = line.StartsWith(Utf8Mark) ? line[Utf8Mark.Length..] : line;
+            line = line.StartsWith(Encoding.UTF8.Preamble) ? line[Encoding.UTF8.Preamble.Length..] : line;
         }
 
         return hasLineFeed && line is [.., (byte)'\r'] ? line[..^1] : line;
