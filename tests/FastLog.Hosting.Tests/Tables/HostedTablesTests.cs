@@ -6,7 +6,6 @@ using FastLog.Configs;
 using FastLog.Hosting.Tables;
 using FastLog.Iceberg.State;
 using FastLog.Network;
-using FastLog.Protocol;
 using FastLog.Schemas;
 using FastLog.Schemas.Rest;
 using FastLog.Security;
