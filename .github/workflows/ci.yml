@@ -25,8 +25,19 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 11.0.x
+      # The files that were clean before. Each line has the hashes of a file, and of the SDK and the rules, so a list
+      # from any commit is safe. A cache never changes, so each commit saves its own and starts from the newest.
+      - uses: actions/cache@v5
+        with:
+          path: artifacts/lint-clean.txt
+          key: lint-clean-${{ github.sha }}
+          restore-keys: lint-clean-
       - run: dotnet build FastLog.sln -c Release
-      - run: tools/lint.sh
+      - if: github.event_name == 'push' || github.event_name == 'pull_request'
+        run: tools/lint.sh
+      # A changed return type can ask for var in an unchanged file, so at night and by hand all files are read.
+      - if: github.event_name != 'push' && github.event_name != 'pull_request'
+        run: tools/lint.sh --afresh
 
   tests:
     name: tests (${{ matrix.part }})
