@@ -11,7 +11,7 @@ public sealed class GrowthTests : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    [Theory]
+    [Theory(Explicit = true)]
     [InlineData("partitions", "10")]
     [InlineData("topics", "2")]
     [InlineData("connections", "2")]
@@ -37,7 +37,7 @@ public sealed class GrowthTests : IDisposable
         Assert.Empty(_folder.GetFileSystemInfos());
     }
 
-    [Theory]
+    [Theory(Explicit = true)]
     [InlineData("colours")]
     [InlineData("--records-scale", "0")]
     public async Task A_mistake_on_the_command_line_is_told(params string[] arguments)

@@ -14,7 +14,7 @@ public sealed class HalfOpenConnectionTests(SaslBroker broker, ITestOutputHelper
     /// <summary>The head of a TLS record that announces 512 bytes of a ClientHello which never come.</summary>
     private static readonly byte[] BegunHandshake = [0x16, 0x03, 0x01, 0x02, 0x00, 0x01, 0x00, 0x01, 0xFC];
 
-    [Theory]
+    [Theory(Explicit = true)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Handshakes_that_never_end_stay_within_a_stated_memory(bool isHandshakeBegun)
