@@ -4,9 +4,12 @@ using FastLog.Interop.Kcat;
 namespace FastLog.Interop.Sasl;
 
 /// <summary>Clients that we did not write log in with each mechanism, and hear the right error when they may
-/// not.</summary>
+/// not. Every run tries all mechanisms with confluent-kafka, and one with each other client.</summary>
 public sealed class SaslClientTests(SaslBroker broker) : IClassFixture<SaslBroker>
 {
+    private const string KcatMechanism = "PLAIN";
+    private const string KafkajsMechanism = "SCRAM-SHA-512";
+
     /// <summary>Mechanism, user and password.</summary>
     public static TheoryData<string, string, string> Users => new()
     {
@@ -27,8 +30,15 @@ public sealed class SaslClientTests(SaslBroker broker) : IClassFixture<SaslBroke
         { "SCRAM-SHA-512", "nobody", "bob-secret" },
     };
 
+    /// <summary>All users, of whom those with another mechanism log in only in a long run.</summary>
+    public static IEnumerable<TheoryDataRow<string, string, string>> UsersUsually(string mechanism) =>
+        Users.Select(row => row.WithExplicit(row.Data.Item1 != mechanism));
+
+    public static IEnumerable<TheoryDataRow<string, string, string>> StrangersUsually(string mechanism) =>
+        Strangers.Select(row => row.WithExplicit(row.Data.Item1 != mechanism));
+
     [Theory]
-    [MemberData(nameof(Users))]
+    [MemberData(nameof(UsersUsually), KcatMechanism)]
     public async Task Kcat_logs_in_and_its_records_are_there(string mechanism, string user, string password)
     {
         var kcat = new KcatProgram(broker.Broker);
@@ -43,7 +53,7 @@ public sealed class SaslClientTests(SaslBroker broker) : IClassFixture<SaslBroke
     }
 
     [Theory]
-    [MemberData(nameof(Strangers))]
+    [MemberData(nameof(StrangersUsually), KcatMechanism)]
     public async Task Kcat_hears_that_its_login_failed(string mechanism, string user, string password)
     {
         var result = await new KcatProgram(broker.Broker).TryAsync(
@@ -65,7 +75,7 @@ public sealed class SaslClientTests(SaslBroker broker) : IClassFixture<SaslBroke
         Assert.Equal("_AUTHENTICATION", await PythonAsync(mechanism, user, password));
 
     [Theory]
-    [MemberData(nameof(Users))]
+    [MemberData(nameof(UsersUsually), KafkajsMechanism)]
     public async Task Kafkajs_stays_logged_in_beyond_the_end_of_a_session(
         string mechanism, string user, string password)
     {
@@ -76,7 +86,7 @@ public sealed class SaslClientTests(SaslBroker broker) : IClassFixture<SaslBroke
     }
 
     [Theory]
-    [MemberData(nameof(Strangers))]
+    [MemberData(nameof(StrangersUsually), KafkajsMechanism)]
     public async Task Kafkajs_hears_that_its_login_failed(string mechanism, string user, string password)
     {
         var seen = await NodePackage.KafkaJs.RunAsync(
