@@ -19,6 +19,9 @@ internal sealed record DeviceHang(string Device, string? Call = null)
     /// <summary>Whether logs may move between the broker's disks, whose threads then wait for each other.</summary>
     public bool MeetsMoves { get; init; }
 
+    /// <summary>What the path of the first call that hangs must contain.</summary>
+    public string PathPart { get; init; } = "";
+
     /// <summary>The devices that can hang. The quorum does wait for its own disk, so that is none of them.</summary>
     public static IReadOnlyList<string> DevicesOf(BrokerPlan plan) =>
     [
@@ -60,13 +63,16 @@ internal sealed record DeviceHang(string Device, string? Call = null)
         var hang = broker.BeginHang(CrewOf);
         broker.Disk.OnCall = (call, path) =>
         {
-            if (path.StartsWith(Device, StringComparison.Ordinal) && (hang.HasBegun || Call is null || Call == call))
+            if (path.StartsWith(Device, StringComparison.Ordinal) && (hang.HasBegun || Begins(call, path)))
             {
                 hang.Catch($"{call} of {path}");
             }
         };
         return hang;
     }
+
+    private bool Begins(string call, string path) =>
+        (Call is null || Call == call) && path.Contains(PathPart, StringComparison.Ordinal);
 
     // The name of a disk's worker ends with its directory. A probe takes no lock of a log, so it is a crew of its own.
     private string? CrewOf(string worker)
