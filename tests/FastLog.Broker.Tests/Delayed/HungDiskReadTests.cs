@@ -8,6 +8,7 @@ using FastLog.Replication.Partitions;
 namespace FastLog.Broker.Tests.Delayed;
 
 /// <summary>Requests for two partitions of old records, while every read of the first one's disk hangs.</summary>
+/// <remarks>The simulation's HungSingleNodeTests has the explicit cases in every run.</remarks>
 [Trait("Speed", "Slow")]
 public sealed class HungDiskReadTests : IAsyncLifetime
 {
@@ -141,7 +142,7 @@ public sealed class HungDiskReadTests : IAsyncLifetime
         }
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_search_by_time_is_answered_for_the_healthy_disk()
     {
         var request = new ListOffsetsRequest { ReplicaId = Consumer };
@@ -154,7 +155,7 @@ public sealed class HungDiskReadTests : IAsyncLifetime
             answers.Select(answer => (answer.ErrorCode, answer.Offset)));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void Records_are_deleted_on_the_healthy_disk()
     {
         HangOtherCalls();

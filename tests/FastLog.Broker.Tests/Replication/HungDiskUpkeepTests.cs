@@ -10,6 +10,7 @@ using FastLog.Replication.Repair;
 namespace FastLog.Broker.Tests.Replication;
 
 /// <summary>Background work hangs on the disk of partition 0, and goes on for the disk of partition 1.</summary>
+/// <remarks>The simulation's HungSingleNodeTests has the explicit cases in every run.</remarks>
 [Trait("Speed", "Slow")]
 public sealed class HungDiskUpkeepTests : IAsyncLifetime
 {
@@ -68,7 +69,7 @@ public sealed class HungDiskUpkeepTests : IAsyncLifetime
         Assert.Equal(1, _hungCount);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Compaction_goes_on_with_one_cleaner_thread()
     {
         Create(("cleanup.policy", "compact"));

@@ -5,6 +5,7 @@ using FastLog.Protocol;
 namespace FastLog.Cluster.Tests.Health;
 
 /// <summary>A single node with two log directories and a journal volume.</summary>
+/// <remarks>The simulation's HungSingleNodeTests has the explicit cases in every run.</remarks>
 [Trait("Speed", "Slow")]
 public sealed class HungDeviceTests : IAsyncLifetime
 {
@@ -36,7 +37,7 @@ public sealed class HungDeviceTests : IAsyncLifetime
         _cured.Dispose();
     }
 
-    [Theory]
+    [Theory(Explicit = true)]
     [InlineData("/b", "")]
     [InlineData("/journal", "fdatasync")]
     public async Task An_idle_device_that_hangs_is_named_until_it_is_cured(string device, string calls)
@@ -59,7 +60,7 @@ public sealed class HungDeviceTests : IAsyncLifetime
         await Wait.UntilAsync(() => Report.Status == HealthStatus.Ok);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_write_that_waits_for_its_commit_is_named()
     {
         Assert.Equal(ErrorCode.None, await _test.Create("t"));
