@@ -27,7 +27,7 @@ jobs:
           dotnet-version: 11.0.x
       # The files that were clean before. Each line has the hashes of a file, and of the SDK and the rules, so a list
       # from any commit is safe. A cache never changes, so each commit saves its own and starts from the newest.
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: artifacts/lint-clean.txt
           key: lint-clean-${{ github.sha }}
