@@ -17,7 +17,7 @@ public sealed partial class MemoryBoundTests
 
         var (peer, connection) = await host.ConnectServedAsync();
         var sending = peer.SendAsync(frame);
-        await Until.True(() => connection.Queue.IsWaitingForOthers, "the third request waits");
+        await Until.True(() => connection.Admission.IsWaitingForOthers, "the third request waits");
         time.Advance(4_000);
         Assert.False(oldestConnection.IsClosed || newestConnection.IsClosed);
         time.Advance(2_000);
@@ -72,7 +72,7 @@ public sealed partial class MemoryBoundTests
         var slow = await BeginManyAsync(host, frame, count: 20);
         var (peer, connection) = await host.ConnectServedAsync();
         var sending = peer.SendAsync(frame);
-        await Until.True(() => connection.Queue.IsWaitingForOthers, "the newcomer waits");
+        await Until.True(() => connection.Admission.IsWaitingForOthers, "the newcomer waits");
 
         time.Advance(3_000);
 
@@ -103,7 +103,8 @@ public sealed partial class MemoryBoundTests
                 _ = peers[i].SendAsync(frame.AsMemory(sentBytes, bytesPerSecond));
                 var (connection, expected) = (connections[i], sentBytes + bytesPerSecond);
                 await Until.True(
-                    () => connection.BytesReceived == expected || connection.Queue.IsWaitingForOthers, "it is read");
+                    () => connection.BytesReceived == expected || connection.Admission.IsWaitingForOthers,
+                    "it is read");
             }
 
             time.Advance(1_000);

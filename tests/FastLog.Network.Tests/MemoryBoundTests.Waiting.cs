@@ -101,7 +101,7 @@ public sealed partial class MemoryBoundTests
         {
             (peers[i], var connection) = await host.ConnectServedAsync();
             _ = peers[i].SendAsync((byte[])[.. TestPeer.NumberedFrame(1), .. TestPeer.NumberedFrame(2, 400_000)]);
-            await Until.True(() => connection.Queue.IsReaderWaiting, "its second write waits");
+            await Until.True(() => connection.Admission.IsWaiting, "its second write waits");
         }
 
         return peers;

@@ -78,7 +78,7 @@ public sealed partial class MemoryBoundTests
         var (greedy, connection) = await host.ConnectServedAsync();
         var frame = TestPeer.NumberedFrame(1, 50_000);
         _ = greedy.SendAsync(Enumerable.Range(0, 11).SelectMany(_ => frame).ToArray());
-        await Until.True(() => connection.Queue.IsReaderWaiting, "it is stopped");
+        await Until.True(() => connection.Admission.IsWaiting, "it is stopped");
         host.Processor.OnRequest = AnswerShortly;
 
         using var member = host.Connect();
@@ -308,7 +308,7 @@ public sealed partial class MemoryBoundTests
         var (patient, patientConnection) = await host.ConnectServedAsync();
         await patient.SendAsync(TestPeer.NumberedFrame(1, 100));
         await patient.SendAsync(TestPeer.NumberedFrame(2, FrameBytes));
-        await Until.True(() => patientConnection.Queue.IsReaderWaiting, "the long request waits for the held one");
+        await Until.True(() => patientConnection.Admission.IsWaiting, "the long request waits for the held one");
         var others = await BeginManyAsync(host, TestPeer.NumberedFrame(3, FrameBytes), count: 10);
 
         time.Advance(10_000);
@@ -324,7 +324,7 @@ public sealed partial class MemoryBoundTests
         var (peer, connection) = await host.ConnectServedAsync();
         var budget = new RequestBytesBudget(bytesMax: 100, headroomBytes: 50);
         budget.Charge(160);
-        Assert.False(budget.TryCharge(1, connection.Queue, isShort: true));
+        Assert.False(budget.TryCharge(1, connection.Admission, isShort: true));
 
         budget.Release(10);
         Assert.True(budget.HasWaiters);
@@ -347,7 +347,8 @@ public sealed partial class MemoryBoundTests
             (peers[i], var connection) = await host.ConnectServedAsync();
             _ = peers[i].SendAsync(TestPeer.NumberedFrame(WriteNumber, frameBytes));
             await Until.True(
-                () => i == 0 ? !host.Processor.Held.IsEmpty : connection.Queue.IsWaitingForOthers, "the write waits");
+                () => i == 0 ? !host.Processor.Held.IsEmpty : connection.Admission.IsWaitingForOthers,
+                "the write waits");
         }
 
         host.Processor.OnRequest = AnswerShortly;
@@ -372,7 +373,7 @@ public sealed partial class MemoryBoundTests
             (peers[i], var connection) = await host.ConnectServedAsync();
             await peers[i].SendAsync(frame.AsMemory(..1_000));
             await Until.True(() => host.Listener.QueuedBytes == arrivedBytes + 1_000, "its first bytes are counted");
-            await Until.True(() => i < 2 || connection.Queue.IsWaitingForOthers, "it waits for the memory");
+            await Until.True(() => i < 2 || connection.Admission.IsWaitingForOthers, "it waits for the memory");
         }
 
         return peers;

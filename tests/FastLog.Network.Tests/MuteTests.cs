@@ -39,7 +39,7 @@ public sealed class MuteTests
         (var peer, var connection) = await host.ConnectServedAsync();
         connection.Mute(TimeSpan.FromSeconds(1000));
         await peer.SendAsync(TestPeer.NumberedFrame(1));
-        await Until.True(() => connection.Queue.IsReaderWaiting, "the request waits");
+        await Until.True(() => connection.Admission.IsWaiting, "the request waits");
         time.Advance(100_000);
         Assert.False(connection.IsClosed);
         peer.Dispose();
@@ -58,12 +58,12 @@ public sealed class MuteTests
         var time = new ManualClock();
         await using var host = new TestHost(new NetworkOptions { ConnectionsIdleMsMax = 10_000 }, time);
         (var peer, var connection) = await host.ConnectServedAsync();
-        connection.Queue.Mute();
+        connection.Admission.Mute();
         await peer.SendAsync(TestPeer.NumberedFrame(1));
-        await Until.True(() => connection.Queue.IsReaderWaiting, "the request waits");
+        await Until.True(() => connection.Admission.IsWaiting, "the request waits");
 
         time.Advance(100_000);
-        connection.Queue.Unmute();
+        connection.Admission.Unmute();
 
         Assert.Equal(1, TestPeer.NumberOf(await peer.ReadFrameAsync()));
         peer.Dispose();
@@ -86,7 +86,7 @@ public sealed class MuteTests
 
         Assert.Equal(1, TestPeer.NumberOf(await peer.ReadFrameAsync()));
         await Until.True(() => host.Listener.QueuedBytes == 0, "nothing is charged any more");
-        await Until.True(() => connection.Queue.IsReaderWaiting, "the next request waits");
+        await Until.True(() => connection.Admission.IsWaiting, "the next request waits");
         await Until.True(() => host.Listener.Counters.Requests > 0, "the first request is counted");
         Assert.Equal(1, host.Listener.Counters.Requests);
         time.Advance(10_000);

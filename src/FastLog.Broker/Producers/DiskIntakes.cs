@@ -22,7 +22,7 @@ public sealed class DiskIntakes(TimerWheel wheel, int backoffMs, bool hasSeveral
             }
         }
 
-        writers.Add(new DiskWriter(_intakes.GetValue(disk, Create), context.Connection.Queue));
+        writers.Add(new DiskWriter(_intakes.GetValue(disk, Create), context.Connection.Admission));
         return writers[^1];
     }
 

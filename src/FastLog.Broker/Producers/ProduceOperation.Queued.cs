@@ -122,7 +122,7 @@ internal sealed partial class ProduceOperation
                 _batches[i]!.NoteInLoan();
             }
 
-            Connection.Queue.ReleaseKept(_chargedBytes);
+            Connection.Admission.ReleaseKept(_chargedBytes);
             _produce.OnAllDecided(waitedMs: _wheel.ElapsedMs() - _queuedAtMs);
             Release();
         }
@@ -174,7 +174,7 @@ internal sealed partial class ProduceOperation
             // A batch within one block is a plain slice of its memory, which only the frame can keep alive.
             var frameBytes = produce.IsInPass ? _blocks.Share(Connection.Frame).Length : batchBytes;
             _chargedBytes = Math.Max(frameBytes, ChargedBytesMin);
-            Connection.Queue.ChargeKept(_chargedBytes);
+            Connection.Admission.ChargeKept(_chargedBytes);
         }
 
         // The batch that is being written waits on: its producer would send again what may be stored.

@@ -131,7 +131,7 @@ public sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princip
     public void OnPassCompleted(Connection connection)
     {
         Rounds.Start();
-        if (FetchLine is { } line && connection.Queue.IsWaitingForTurn)
+        if (FetchLine is { } line && connection.Admission.IsWaitingForTurn)
         {
             // The follower's reports, and so its producers, would wait behind that request.
             line.CutShort();

@@ -10,8 +10,8 @@ namespace FastLog.Network;
 /// fast sender need not wait for all the slow ones that came before it. The largest requests have only the
 /// place of the oldest, since a second one would cost too much. For all other sizes, connections that have proved to
 /// be fast wait in a line of their own, where no crowd of slow newcomers can be ahead of them.</para>
-/// <para>Lock order: the gate of a <see cref="ResponseQueue"/>, then this one's; waiters are woken outside of it. The
-/// gate is taken only while some request is at the bound.</para>
+/// <para>Lock order: the gate of a <see cref="RequestAdmission"/>, then this one's; waiters are woken outside of it.
+/// The gate is taken only while some request is at the bound.</para>
 /// </remarks>
 /// <param name="bytesMax">The bound; less than 0 for none.</param>
 /// <param name="requestBytesMax">The size of the largest request.</param>

@@ -12,16 +12,12 @@ namespace FastLog.Network;
 /// <summary>One accepted connection: who it is, and its end.</summary>
 /// <remarks>
 /// A connection is two loops, <see cref="ConnectionReadLoop"/> and <see cref="ConnectionSendLoop"/>, with a
-/// <see cref="ResponseQueue"/> between them and a <see cref="TransportLayer"/> below. Any thread may call
-/// <see cref="Close(string)"/>, any number of times: it closes the transport, which ends both loops, and a response
-/// that is completed later is dropped.
+/// <see cref="RequestAdmission"/> and a <see cref="ResponseQueue"/> between them and a <see cref="TransportLayer"/>
+/// below. Any thread may call <see cref="Close(string)"/>, any number of times: it closes the transport, which ends
+/// both loops, and a response that is completed later is dropped.
 /// </remarks>
 public sealed class Connection
 {
-    /// <summary>A sender that takes so long for one request is slow, and does not keep a place ahead of others.
-    /// </summary>
-    private const int SlowSeconds = 2;
-
     private readonly ServingContext _context;
     private readonly TransportLayer _transport;
     private readonly ConnectionReadLoop _reading;
@@ -36,10 +32,6 @@ public sealed class Connection
     private long _sendTicks;
     private ConnectionMute? _mute;
     private int _isClosed;
-    private StallWatch _receiveWatch;
-    private StallWatch _slowWatch;
-    private StallWatch _ageWatch;
-    private StallWatch _sendWatch;
     private (int Received, int Unsent) _kernelBytes;
     private volatile PeerKind _kind;
 
@@ -49,7 +41,10 @@ public sealed class Connection
         _transport = transport;
         Id = id;
         ListenerName = listenerName;
-        Queue = new ResponseQueue(this, context.Budget, context.Writes, context.Options);
+        var gate = new Lock();
+        Queue = new ResponseQueue(this, gate);
+        Admission = new RequestAdmission(this, context, gate);
+        StallWatch = new StallWatch(this, context);
         var reader = new TransportPipeReader(transport, context.Pool) { BeforeWait = AcknowledgeIfDue };
         _reading = new ConnectionReadLoop(this, context, reader);
         var output = new TransportSendBuffer(transport, context.Pool) { Share = context.SendBuffers };
@@ -117,6 +112,10 @@ public sealed class Connection
 
     public ResponseQueue Queue { get; }
 
+    public RequestAdmission Admission { get; }
+
+    internal StallWatch StallWatch { get; }
+
     /// <summary>What the peer says that it is. That counts once it has logged in.</summary>
     public PeerKind Kind => HasProved ? _kind : PeerKind.Unknown;
 
@@ -125,9 +124,6 @@ public sealed class Connection
 
     /// <summary>The request being processed, for a handler that keeps it in <see cref="SharedBlocks"/>.</summary>
     public ReadOnlySequence<byte> Frame { get; set; }
-
-    /// <summary>The largest request of a client that has to log in and has not yet; null for others.</summary>
-    internal int? LoginRequestBytesMax { get; private set; }
 
     /// <summary>Whether the handshake is done and the client has logged in, where it has to.</summary>
     public bool HasProved => Volatile.Read(ref _isShaken) && !_awaitsLogin;
@@ -139,9 +135,7 @@ public sealed class Connection
     public void BeginLogin(int requestBytesMax)
     {
         _awaitsLogin = true;
-        LoginRequestBytesMax = requestBytesMax;
-        // So little that an answer has to be read before the next request is taken.
-        Queue.MoveTo(_context.LoginBudget, BlockPool.SmallBytes);
+        Admission.BeginLogin(requestBytesMax);
     }
 
     /// <summary>The client has logged in, perhaps once more. Any thread may call it, before the answer.</summary>
@@ -174,16 +168,6 @@ public sealed class Connection
         _context.NoteRefused(),
         null);
 
-    /// <summary>Gives a client that has logged in the ordinary bounds. For the read loop, between two frames.</summary>
-    internal void LiftLoginBounds()
-    {
-        if (LoginRequestBytesMax is not null && !_awaitsLogin)
-        {
-            LoginRequestBytesMax = null;
-            Queue.MoveTo(_context.Budget, _context.Options.ConnectionQueuedBytesMax);
-        }
-    }
-
     /// <summary>Takes no further request for a while, since the client does too much. What was taken is answered. When
     /// the connection is muted already, the longer time counts. Any thread may call it.</summary>
     public void Mute(TimeSpan duration)
@@ -195,7 +179,7 @@ public sealed class Connection
 
         if (Volatile.Read(ref _mute) is not { } mute)
         {
-            var made = new ConnectionMute(Queue, _context.Time);
+            var made = new ConnectionMute(Admission, _context.Time);
             mute = Interlocked.CompareExchange(ref _mute, made, null) ?? made;
         }
 
@@ -333,13 +317,13 @@ public sealed class Connection
                 LogLevel.Information,
                 null);
         }
-        else if (bytes != _sweptBytes || (Queue.IsMuted && Volatile.Read(ref _mute) is not { IsOn: true }))
+        else if (bytes != _sweptBytes || (Admission.IsMuted && Volatile.Read(ref _mute) is not { IsOn: true }))
         {
             // A connection that waits for its share of a disk is soon read on, also if it has used acks=0 and left.
             _sweptBytes = bytes;
             _lastActive = _context.Time.GetTimestamp();
         }
-        else if (Queue.IsReaderWaiting && _transport.HasPeerLeft)
+        else if (Admission.IsWaiting && _transport.HasPeerLeft)
         {
             // The read loop will notice only when the request that it waits for is finished, which may take minutes.
             Close("the peer closed it");
@@ -352,47 +336,6 @@ public sealed class Connection
         else if (MsSince(_lastActive) > options.ConnectionsIdleMsMax && (Queue.Count == 0 || Queue.IsSending))
         {
             Close($"it was idle for {options.ConnectionsIdleMsMax} ms (connections.max.idle.ms)");
-        }
-    }
-
-    /// <summary>Closes the connection if it stands still with memory that others wait for. Called once a second by one
-    /// timer, while anybody waits.</summary>
-    internal void CloseIfStalled(in Shortage shortage)
-    {
-        ArrivalBudget.Claim claim = _reading.Claim;
-        bool holdsRequest = claim.ReservedBytes > 0 && !Queue.IsWaitingForOthers;
-        bool holdsAnswers =
-            Queue.IsSending && Queue.Bytes >= BlockPool.SmallBytes + _context.Options.RequestOverheadBytes;
-        if (_slowWatch.IsStalled(holdsRequest, claim.Number, SlowSeconds))
-        {
-            claim.IsSlow = true;
-            claim.Budget?.LetNewerPass(claim);
-        }
-
-        // Otherwise a crowd of slow senders would keep the place taken, one after the other.
-        if (_ageWatch.IsStalled(claim.IsOpen, claim.Number))
-        {
-            claim.IsOld = true;
-        }
-
-        var isRequestInTheWay =
-            holdsRequest && (claim.Budget == _context.Arrivals ? shortage.OfArrivals : shortage.OfOtherArrivals);
-        var areAnswersInTheWay = holdsAnswers && (Queue.IsSendingWrite ? shortage.OfWrites : shortage.OfBudget);
-
-        // A short request holds little, so each small block of it is progress enough.
-        var progress = claim.GrantsCount
-            + (claim.SizeBytes <= BlockPool.MediumBytes ? BytesReceived / BlockPool.SmallBytes : 0);
-        string? what =
-            _receiveWatch.IsStalled(isRequestInTheWay, progress) ? "finish its request"
-            : _sendWatch.IsStalled(areAnswersInTheWay, BytesSent) ? "read its responses"
-            : null;
-        if (what is not null)
-        {
-            Close(
-                $"it did not {what} for {StallWatch.SecondsMax} seconds while others waited for the memory "
-                    + "(queued.max.request.bytes)",
-                LogLevel.Warning,
-                null);
         }
     }
 

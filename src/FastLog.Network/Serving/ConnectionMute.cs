@@ -7,15 +7,15 @@ namespace FastLog.Network;
 internal sealed class ConnectionMute : IDisposable
 {
     private readonly Lock _gate = new();
-    private readonly ResponseQueue _queue;
+    private readonly RequestAdmission _admission;
     private readonly TimeProvider _time;
     private readonly ITimer _timer;
     private long _began;
     private TimeSpan _duration;
 
-    public ConnectionMute(ResponseQueue queue, TimeProvider time)
+    public ConnectionMute(RequestAdmission admission, TimeProvider time)
     {
-        _queue = queue;
+        _admission = admission;
         _time = time;
         _timer = time.CreateTimer(_ => OnTime(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
@@ -44,7 +44,7 @@ internal sealed class ConnectionMute : IDisposable
 
             if (_duration == TimeSpan.Zero)
             {
-                _queue.Mute();
+                _admission.Mute();
             }
 
             (_began, _duration) = (_time.GetTimestamp(), duration);
@@ -72,7 +72,7 @@ internal sealed class ConnectionMute : IDisposable
             if (_duration > TimeSpan.Zero)
             {
                 _duration = TimeSpan.Zero;
-                _queue.Unmute();
+                _admission.Unmute();
             }
         }
     }

@@ -9,9 +9,6 @@ namespace FastLog.Network;
 /// <summary>Reads the frames of one connection and hands them to the processor, one pass per receive.</summary>
 internal sealed class ConnectionReadLoop(Connection connection, ServingContext context, TransportPipeReader reader)
 {
-    /// <summary>A long frame reserves at most so many bytes ahead.</summary>
-    private const int ArrivalStepBytes = BlockPool.LargestPooledBytes;
-
     /// <summary>After so many bytes since it last began to wait, the loop leaves its thread to other
     /// connections.</summary>
     private const long FairShareBytes = 256 * 1024;
@@ -23,34 +20,23 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
     private const int HeadBytes = FrameDecoder.SizeFieldBytes + sizeof(short);
 
     private readonly ResponseQueue _queue = connection.Queue;
-    private readonly ArrivalBudget.Claim _claim = new(connection.Queue.WakeReader);
+    private readonly RequestAdmission _admission = connection.Admission;
     private readonly ReadAhead _readAhead = new(context.ReceiveBuffers, reader);
     private readonly FairnessYield _yield = new() { YieldsInPool = true };
     private long _turnStartBytes;
     private long _countedBytes;
-    private long _partialBytes;
     private int _needed = 1;
     private NetworkMetrics? _metrics;
     private long _passStarted;
 
     public long BytesReceived => reader.BytesReceived;
 
-    /// <summary>What the long frame that is arriving holds.</summary>
-    public ArrivalBudget.Claim Claim => _claim;
-
-    private enum PassEnd
-    {
-        NeedsBytes,
-        MustWait,
-        Stop,
-    }
-
     /// <summary>Runs until the peer closes, the connection drains or something is wrong.</summary>
     public async Task RunAsync()
     {
         while (true)
         {
-            if (connection.LoginRequestBytesMax is null)
+            if (_admission.LoginRequestBytesMax is null)
             {
                 _readAhead.Fit();
             }
@@ -74,18 +60,18 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
             }
 
             ReadOnlySequence<byte> buffer = result.Buffer;
-            PassEnd end = RunPass(ref buffer);
-            if (end == PassEnd.MustWait)
+            Verdict end = RunPass(ref buffer);
+            if (end == Verdict.Wait)
             {
                 reader.AdvanceTo(buffer.Start);
                 // The request that waits has arrived, so the next read must not insist on further bytes.
                 _needed = 1;
-                await _queue.WaitToGoOnAsync().ConfigureAwait(false);
+                await _admission.WaitAsync().ConfigureAwait(false);
                 continue;
             }
 
             reader.AdvanceTo(buffer.Start, buffer.End);
-            if (end == PassEnd.Stop || result.IsCompleted)
+            if (end == Verdict.Stop || result.IsCompleted)
             {
                 return;
             }
@@ -100,12 +86,10 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
     {
         reader.Complete();
         _readAhead.End();
-        _claim.Budget?.Release(_claim);
-        _queue.Budget.Release(_partialBytes);
-        _partialBytes = 0;
+        _admission.EndArrival();
     }
 
-    private PassEnd RunPass(ref ReadOnlySequence<byte> buffer)
+    private Verdict RunPass(ref ReadOnlySequence<byte> buffer)
     {
         int requests = 0;
         _metrics = context.Metrics;
@@ -114,7 +98,7 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
         _queue.BeginPass();
         try
         {
-            PassEnd end = TakeFrames(ref buffer, ref requests);
+            Verdict end = TakeFrames(ref buffer, ref requests);
             context.Processor.OnPassCompleted(connection);
             return end;
         }
@@ -127,29 +111,24 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
         }
     }
 
-    private PassEnd TakeFrames(ref ReadOnlySequence<byte> buffer, ref int requests)
+    private Verdict TakeFrames(ref ReadOnlySequence<byte> buffer, ref int requests)
     {
         while (true)
         {
-            // A frame that is charged already stays with the budget that it was charged to.
-            if (_partialBytes == 0)
-            {
-                connection.LiftLoginBounds();
-            }
-
+            _admission.LiftLoginBounds();
             ReadOnlySequence<byte> rest = buffer;
-            int bytesMax = connection.LoginRequestBytesMax ?? context.Options.SocketRequestBytesMax;
+            int bytesMax = _admission.LoginRequestBytesMax ?? context.Options.SocketRequestBytesMax;
             FrameStatus status = FrameDecoder.TryTake(
                 ref rest, bytesMax, out ReadOnlySequence<byte> frame, out int sizeBytes);
             if (status == FrameStatus.BadSize)
             {
                 connection.Drain(
                     $"a request cannot have {sizeBytes} bytes: 0 to {bytesMax} are allowed "
-                        + (connection.LoginRequestBytesMax is null ? "(socket.request.max.bytes)" : "before the login")
+                        + (_admission.LoginRequestBytesMax is null ? "(socket.request.max.bytes)" : "before the login")
                         + (sizeBytes >> 16 == TlsHandshake ? "; the client speaks TLS, this listener does not" : ""),
                     LogLevel.Warning,
                     null);
-                return PassEnd.Stop;
+                return Verdict.Stop;
             }
 
             if (status == FrameStatus.Incomplete)
@@ -158,23 +137,21 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
             }
 
             PendingResponse response = context.RentResponse();
-            Admission admission = _queue.TryAdd(
-                response, context.Processor.StreamOf(frame), frame.Length, _partialBytes, _claim.IsOpen);
-            if (admission != Admission.Admitted)
+            Verdict verdict = _admission.TryTake(response, context.Processor.StreamOf(frame), frame.Length);
+            if (verdict != Verdict.GoOn)
             {
                 context.Recycle(response);
-                return EndOf(admission);
+                return verdict;
             }
 
-            _partialBytes = 0;
             requests++;
             long? sentBytes = _queue.IsSending ? null : connection.BytesSent;
             bool goesOn = Process(frame, response);
             connection.QuickAcks.OnRequest(frame.Length, _queue.MayOverlap, sentBytes);
-            _claim.Budget?.Release(_claim);
+            _admission.EndArrival();
             if (!goesOn)
             {
-                return PassEnd.Stop;
+                return Verdict.Stop;
             }
 
             buffer = rest;
@@ -182,68 +159,44 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
     }
 
     /// <summary>Notes what the unfinished frame takes and how many bytes are worth waking up for.</summary>
-    private PassEnd AwaitRest(in ReadOnlySequence<byte> arrived, int sizeBytes)
+    private Verdict AwaitRest(in ReadOnlySequence<byte> arrived, int sizeBytes)
     {
         var arrivedBytes = arrived.Length;
         _needed = FrameDecoder.SizeFieldBytes + sizeBytes;
         if (sizeBytes <= BlockPool.SmallBytes)
         {
-            return PassEnd.NeedsBytes;
+            return Verdict.GoOn;
         }
 
-        if (connection.LoginRequestBytesMax is not null)
+        if (_admission.LoginRequestBytesMax is not null)
         {
-            return ChargeStranger(sizeBytes);
+            return _admission.TryAnnounce(sizeBytes);
         }
 
-        if (!_claim.IsOpen)
+        if (!_admission.Claim.IsOpen)
         {
             if (sizeBytes <= BlockPool.MediumBytes && _readAhead.TryBegin())
             {
-                return PassEnd.NeedsBytes;
+                return Verdict.GoOn;
             }
 
             if (arrivedBytes < HeadBytes)
             {
                 _needed = HeadBytes;
-                return PassEnd.NeedsBytes;
+                return Verdict.GoOn;
             }
 
             var stream = context.Writes is null
                 ? null
                 : context.Processor.StreamOf(arrived.Slice(FrameDecoder.SizeFieldBytes));
-            if (_queue.TryBegin(stream, bytes: null) is not Admission.Admitted and var refusal)
+            if (_admission.TryOpen(stream, sizeBytes) is not Verdict.GoOn and var refusal)
             {
-                return EndOf(refusal);
+                return refusal;
             }
-
-            var isOfNode = connection.Kind == PeerKind.Node;
-            var isApart = (isOfNode || context.Writes is not null) && stream is not { IsOfWrites: true }
-                && sizeBytes <= context.OtherArrivals.RequestBytesMax;
-            (isApart ? context.OtherArrivals : context.Arrivals).Open(_claim, sizeBytes, isApart && isOfNode);
         }
 
-        // In steps that grow with what has arrived: announcing much reserves little.
-        long stepBytes = Math.Clamp(3 * arrivedBytes, BlockPool.SmallBytes, ArrivalStepBytes);
-        _needed = (int)Math.Min(_needed, arrivedBytes + stepBytes);
-        return EndOf(_queue.TryReserve(_claim, arrivedBytes, _needed));
+        return _admission.TryReserve(arrivedBytes, ref _needed);
     }
-
-    /// <summary>Whoever has not logged in yet is charged for all of a request as soon as he announces it: there may be
-    /// thousands of him.</summary>
-    private PassEnd ChargeStranger(int sizeBytes)
-    {
-        Admission admission = _partialBytes > 0 ? Admission.Admitted : _queue.TryBegin(null, sizeBytes);
-        _partialBytes = admission == Admission.Admitted ? sizeBytes : 0;
-        return EndOf(admission);
-    }
-
-    private static PassEnd EndOf(Admission admission) => admission switch
-    {
-        Admission.Admitted => PassEnd.NeedsBytes,
-        Admission.Wait => PassEnd.MustWait,
-        _ => PassEnd.Stop,
-    };
 
     /// <summary>Hands one frame, which was admitted, to the processor.</summary>
     private bool Process(in ReadOnlySequence<byte> frame, PendingResponse response)

@@ -22,7 +22,7 @@ public sealed class PendingResponse
 
     internal FrameOutput Frame => _frame;
 
-    internal ResponseQueue? Queue { get; set; }
+    internal Connection? Connection { get; set; }
 
     internal PendingResponse? Next { get; set; }
 
@@ -59,21 +59,21 @@ public sealed class PendingResponse
     /// Requests behind this one wait until it is finished, even those of its stream: its handler has not done yet what
     /// they may depend on. To be called by the handler before it returns.
     /// </summary>
-    public void HoldFollowing() => OwningQueue().HoldFollowing();
+    public void HoldFollowing() => Owner().Queue.HoldFollowing();
 
     /// <summary>
     /// The request's records are in their logs, so its bytes no longer count against the bound that all connections
     /// share. A write that waits for a slow follower then holds up only its own connection.
     /// </summary>
     /// <param name="waitingBytes">What the handler keeps until it completes the response.</param>
-    public void MarkStored(long waitingBytes) => OwningQueue().OnStored(this, waitingBytes);
+    public void MarkStored(long waitingBytes) => Owner().Admission.ReleaseStored(this, waitingBytes);
 
     /// <summary>The response is written; it leaves when all before it have left.</summary>
     public void Complete()
     {
         _frame.Seal();
         _times.MarkCompleted();
-        OwningQueue().Complete(this, ResponseState.Ready);
+        Owner().Queue.Complete(this, ResponseState.Ready);
     }
 
     /// <summary>The request gets no response (produce with acks=0).</summary>
@@ -81,7 +81,7 @@ public sealed class PendingResponse
     {
         _frame.Clear();
         _times.MarkCompleted();
-        OwningQueue().Complete(this, ResponseState.NoResponse);
+        Owner().Queue.Complete(this, ResponseState.NoResponse);
     }
 
     /// <summary>The connection is closed when all requests before this one were answered.</summary>
@@ -91,13 +91,13 @@ public sealed class PendingResponse
         _frame.Clear();
         CloseReason = reason;
         _times.MarkCompleted();
-        OwningQueue().Complete(this, ResponseState.Close);
+        Owner().Queue.Complete(this, ResponseState.Close);
     }
 
     internal void Reset()
     {
         _frame.Clear();
-        Queue = null;
+        Connection = null;
         Next = null;
         (ChargedBytes, StoredBytes) = (0, null);
         CloseReason = null;
@@ -105,6 +105,5 @@ public sealed class PendingResponse
         State = ResponseState.Free;
     }
 
-    private ResponseQueue OwningQueue() =>
-        Queue ?? throw new InvalidOperationException("a response was completed twice");
+    private Connection Owner() => Connection ?? throw new InvalidOperationException("a response was completed twice");
 }

@@ -5,7 +5,7 @@ namespace FastLog.Network;
 /// <summary>
 /// The bytes of requests in flight over all connections, and the read loops that wait for them to become fewer.
 /// </summary>
-/// <remarks>The gate is taken only at the bound. Lock order: the gate of a <see cref="ResponseQueue"/>, then this
+/// <remarks>The gate is taken only at the bound. Lock order: the gate of a <see cref="RequestAdmission"/>, then this
 /// one's. Waiters are woken outside of it.</remarks>
 /// <param name="bytesMax">The bound; less than 0 for none.</param>
 /// <param name="bytesFree">A request of so many bytes does not wait.</param>
@@ -13,8 +13,8 @@ namespace FastLog.Network;
 public sealed class RequestBytesBudget(long bytesMax, long bytesFree = -1, long headroomBytes = 0)
 {
     private readonly Lock _gate = new();
-    private readonly Queue<ResponseQueue> _waiting = new();
-    private readonly HashSet<ResponseQueue> _known = [];
+    private readonly Queue<RequestAdmission> _waiting = new();
+    private readonly HashSet<RequestAdmission> _known = [];
     private long _bytes;
 
     /// <summary>The bytes in flight.</summary>
@@ -34,7 +34,7 @@ public sealed class RequestBytesBudget(long bytesMax, long bytesFree = -1, long 
     }
 
     /// <summary>Charges the bytes; if there is no room, notes that <paramref name="waiter"/> wants to be woken.</summary>
-    public bool TryCharge(long bytes, ResponseQueue waiter, bool isShort)
+    public bool TryCharge(long bytes, RequestAdmission waiter, bool isShort)
     {
         if (TryAdd(bytes, isShort))
         {
@@ -80,7 +80,7 @@ public sealed class RequestBytesBudget(long bytesMax, long bytesFree = -1, long 
             toWake = _waiting.Count;
         }
 
-        for (; toWake > 0 && TryTakeWaiter(out ResponseQueue? waiter); toWake--)
+        for (; toWake > 0 && TryTakeWaiter(out RequestAdmission? waiter); toWake--)
         {
             waiter.WakeReader();
         }
@@ -103,7 +103,7 @@ public sealed class RequestBytesBudget(long bytesMax, long bytesFree = -1, long 
         return true;
     }
 
-    private bool TryTakeWaiter([System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out ResponseQueue? waiter)
+    private bool TryTakeWaiter([System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out RequestAdmission? waiter)
     {
         lock (_gate)
         {

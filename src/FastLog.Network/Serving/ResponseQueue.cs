@@ -1,13 +1,13 @@
 using System.Runtime.InteropServices;
+using FastLog.Platform;
 using FastLog.Records;
 
 namespace FastLog.Network;
 
-/// <summary>
-/// The pending responses of one connection in the order of their requests: who may read on, who may send, and when.
-/// </summary>
+/// <summary>The pending responses of one connection in the order of their requests: who may send, and when.</summary>
 /// <remarks>
-/// <para>A state machine under one short lock. No user code, socket call or wake-up happens inside of it.</para>
+/// <para>A state machine under one short lock, which it shares with <see cref="RequestAdmission"/>. No user code,
+/// socket call or wake-up happens inside of it.</para>
 /// <para>A request starts when all before it are finished, except for those of its own <see cref="RequestStream"/>. All
 /// unfinished requests are therefore of one stream, and the queue keeps only which one, and how many they are.</para>
 /// <para>One thread at a time sends: the one that set <c>_sending</c>. While the read loop passes over received frames,
@@ -15,50 +15,20 @@ namespace FastLog.Network;
 /// together. At other times the thread that completes a response, which may be the disk's flusher, makes the sending
 /// a <see cref="FollowUp"/>.</para>
 /// </remarks>
-public sealed partial class ResponseQueue(
-    Connection connection, RequestBytesBudget budget, RequestBytesBudget? writes, NetworkOptions options)
-    : IThreadPoolWorkItem
+public sealed class ResponseQueue(Connection connection, Lock gate) : IThreadPoolWorkItem
 {
-    private readonly Lock _gate = new();
     private readonly WakeSignal _senderWake = new(continuesOnPool: false);
-    private readonly WakeSignal _readerWake = new(continuesOnPool: true);
-    private RequestBytesBudget _budget = budget;
-    private long _bytesMax = options.ConnectionQueuedBytesMax;
     private PendingResponse? _head;
     private PendingResponse? _tail;
     private PendingResponse? _taken;
     private long _releasedCount;
     private int _count;
-    private long _bytes;
     private int _unfinished;
     private RequestStream? _stream;
     private bool _sending;
     private bool _inPass;
-    private ReaderWait _readerWait;
-    private int _mutesCount;
     private bool _draining;
     private bool _closed;
-
-    private enum ReaderWait
-    {
-        None,
-
-        /// <summary>Too much is pending: until responses were sent, here or on other connections.</summary>
-        Room,
-
-        /// <summary>Until the requests before it are finished.</summary>
-        Turn,
-
-        /// <summary>Until the connection is no longer muted.</summary>
-        Sound,
-
-        /// <summary>Until a disk has taken some of the requests that are kept for it.</summary>
-        Disk,
-    }
-
-    /// <summary>What the bytes count against, besides the bound of the connection. For the read loop, which alone has
-    /// it changed.</summary>
-    public RequestBytesBudget Budget => _budget;
 
     /// <summary>Requests taken and not yet answered.</summary>
     public int Count => Volatile.Read(ref _count);
@@ -73,156 +43,62 @@ public sealed partial class ResponseQueue(
     /// <summary>How many responses were sent or dropped.</summary>
     public long ReleasedCount => Volatile.Read(ref _releasedCount);
 
-    public bool IsMuted => Volatile.Read(ref _mutesCount) > 0;
-
     /// <summary>Whether a request behind the last one could start before that is finished. For the read loop.</summary>
     public bool MayOverlap => _stream is not null;
 
-    /// <summary>Whether the read loop waits here. It does not notice then that the peer closed the
-    /// connection.</summary>
-    public bool IsReaderWaiting
+    /// <summary>Whether the answer that is being sent is that of a write.</summary>
+    public bool IsSendingWrite
     {
         get
         {
-            lock (_gate)
+            lock (gate)
             {
-                return _readerWait != ReaderWait.None;
+                return _taken is { IsWrite: true };
             }
         }
     }
 
-    /// <summary>From now on the bytes count against other bounds, those that are pending too. For the beginning and the
-    /// end of a login, when no write is pending.</summary>
-    /// <param name="next">The bound that the connection shares with others.</param>
-    /// <param name="bytesMax">Its own.</param>
-    public void MoveTo(RequestBytesBudget next, long bytesMax)
+    // These four are for the admission, inside of the gate.
+    internal bool IsEnding => _closed || _draining;
+
+    internal bool HasUnfinished => _unfinished > 0;
+
+    internal bool MayStart(RequestStream? stream) => !HasUnfinished || (stream is not null && stream == _stream);
+
+    internal void Add(PendingResponse response, RequestStream? stream)
     {
-        RequestBytesBudget before;
-        long bytes;
-        lock (_gate)
+        (response.Connection, response.State) = (connection, ResponseState.Pending);
+        _unfinished++;
+        _stream = stream;
+        _count++;
+        if (_tail is null)
         {
-            (before, bytes) = (_budget, _bytes);
-            next.Charge(bytes);
-            (_budget, _bytesMax) = (next, bytesMax);
+            _head = response;
+        }
+        else
+        {
+            _tail.Next = response;
         }
 
-        before.Release(bytes);
-    }
-
-    /// <summary>Waits until it is worth asking again, after an answer of <see cref="Admission.Wait"/>.</summary>
-    public ValueTask WaitToGoOnAsync() => _readerWake.WaitAsync();
-
-    /// <summary>Starts a request, if it is its turn and there is room: puts its response at the end of the queue.</summary>
-    /// <param name="response">Stays the caller's unless the request is admitted.</param>
-    /// <param name="stream">What the request may overlap with; null for nothing.</param>
-    /// <param name="bytes">The size of the request.</param>
-    /// <param name="chargedBytes">How much of that was charged while the request arrived. Unless it is 0, the request
-    /// is not asked to wait for room again.</param>
-    /// <param name="isReserved">Whether it holds memory of the <see cref="ArrivalBudget"/>.</param>
-    public Admission TryAdd(
-        PendingResponse response, RequestStream? stream, long bytes, long chargedBytes, bool isReserved)
-    {
-        response.Queue = this;
-        // The room that short requests have beyond the bound allows for no more than one largest request.
-        var decodedBytes = stream is null && bytes > BlockPool.MediumBytes
-            ? Math.Min(options.DecodedFactor * bytes, options.SocketRequestBytesMax)
-            : bytes;
-        response.ChargedBytes = decodedBytes + options.RequestOverheadBytes;
-        response.IsWrite = IsWrite(stream);
-        lock (_gate)
-        {
-            if (_closed || _draining)
-            {
-                return Admission.Stopped;
-            }
-
-            // A long request that began to arrive before is taken: it would hold its memory, which is everybody's.
-            if (chargedBytes == 0 && !isReserved && WaitsWhileMuted())
-            {
-                return Admission.Wait;
-            }
-
-            if (_unfinished > 0 && (stream is null || stream != _stream))
-            {
-                _readerWait = ReaderWait.Turn;
-                return Admission.Wait;
-            }
-
-            _asksForWrite = response.IsWrite;
-            if (chargedBytes > 0)
-            {
-                // Its memory is in use already, so nobody would be helped if it waited.
-                _budget.Charge(response.ChargedBytes - chargedBytes);
-            }
-            else if (!isReserved && Yields)
-            {
-                return WaitUnless(hasRoom: false);
-            }
-            else if (ChargeIfRoom(BudgetOf(response), response.ChargedBytes, IsShort(stream, bytes)) == Admission.Wait)
-            {
-                return Admission.Wait;
-            }
-
-            response.State = ResponseState.Pending;
-            _unfinished++;
-            _stream = stream;
-            _count++;
-            _bytes += response.ChargedBytes;
-            if (_tail is null)
-            {
-                _head = response;
-            }
-            else
-            {
-                _tail.Next = response;
-            }
-
-            _tail = response;
-            return Admission.Admitted;
-        }
-    }
-
-    /// <summary>No request starts until each call has had its <see cref="Unmute"/>.</summary>
-    public void Mute()
-    {
-        lock (_gate)
-        {
-            _mutesCount++;
-        }
-    }
-
-    /// <summary>Takes back one <see cref="Mute"/>. The read loop goes on upon another thread.</summary>
-    public void Unmute()
-    {
-        bool wake;
-        lock (_gate)
-        {
-            wake = --_mutesCount == 0 && TakeReaderWait(ReaderWait.Sound);
-        }
-
-        if (wake)
-        {
-            _readerWake.Set();
-        }
+        _tail = response;
     }
 
     /// <summary>No request starts before all that started are finished.</summary>
     public void HoldFollowing()
     {
-        lock (_gate)
+        lock (gate)
         {
             _stream = null;
         }
     }
 
-    /// <summary>Marks a response as completed. Starts the sending if the response is the next to leave, and wakes the
-    /// read loop if a request waited for it.</summary>
+    /// <summary>Marks a response as completed. Starts the sending if it is the next to leave.</summary>
     public void Complete(PendingResponse response, ResponseState outcome)
     {
         bool start = false;
-        bool wake = false;
         bool isOrphan;
-        lock (_gate)
+        Relief relief;
+        lock (gate)
         {
             isOrphan = response.State == ResponseState.Orphaned;
             if (response.State == ResponseState.Abandoned)
@@ -232,27 +108,25 @@ public sealed partial class ResponseQueue(
 
             Invariant.Check(isOrphan || response.State == ResponseState.Pending, "a response was completed twice");
             response.State = outcome;
-            if (!isOrphan)
+            if (isOrphan)
             {
-                ChargeWritten(response);
-                start = TryStartSending(response);
+                relief = connection.Admission.OnOrphanCompleted(response);
+            }
+            else
+            {
                 _unfinished--;
-                wake = _unfinished == 0 && TakeReaderWait(ReaderWait.Turn);
+                relief = connection.Admission.OnCompleted(response);
+                start = TryStartSending(response);
             }
         }
 
-        if (wake)
-        {
-            _readerWake.Set();
-        }
-
+        relief.Give();
         if (start)
         {
             FollowUp.Queue(this);
         }
         else if (isOrphan)
         {
-            writes?.Release(response.StoredBytes is null ? 0 : response.SharedBytes);
             connection.Recycle(response);
         }
     }
@@ -261,9 +135,9 @@ public sealed partial class ResponseQueue(
     /// </summary>
     public void Abandon(PendingResponse response)
     {
-        lock (_gate)
+        lock (gate)
         {
-            if (response.Queue == this && response.State == ResponseState.Pending)
+            if (response.Connection == connection && response.State == ResponseState.Pending)
             {
                 response.State = ResponseState.Abandoned;
                 _unfinished--;
@@ -274,7 +148,7 @@ public sealed partial class ResponseQueue(
     /// <summary>From here on completed responses wait for <see cref="EndPass"/>.</summary>
     public void BeginPass()
     {
-        lock (_gate)
+        lock (gate)
         {
             _inPass = true;
         }
@@ -284,7 +158,7 @@ public sealed partial class ResponseQueue(
     public void EndPass()
     {
         bool start;
-        lock (_gate)
+        lock (gate)
         {
             _inPass = false;
             start = TryStartSending(_head);
@@ -303,7 +177,7 @@ public sealed partial class ResponseQueue(
     /// longer sends.</summary>
     public PendingResponse? TakeReady(int responsesMax)
     {
-        lock (_gate)
+        lock (gate)
         {
             if (_closed || !IsReady(_head))
             {
@@ -325,35 +199,22 @@ public sealed partial class ResponseQueue(
         }
     }
 
-    /// <summary>A response was sent or dropped, and no longer counts against the bounds.</summary>
+    /// <summary>A response that was taken has been sent or dropped.</summary>
     /// <returns>True when the connection drains and this was the last one.</returns>
     public bool OnReleased(PendingResponse response)
     {
-        bool wake;
         bool drained;
-        RequestBytesBudget charged;
-        lock (_gate)
+        Relief relief;
+        lock (gate)
         {
-            charged = BudgetOf(response);
             _taken = response.Next;
             _releasedCount++;
             _count--;
-            _bytes -= response.ChargedBytes;
-            Invariant.Check(_count >= 0 && _bytes >= 0, "more responses were released than added");
-            // A reader that a full queue stopped is woken only when there is room for many requests, not for each
-            // response.
-            bool hasRoom = _count <= options.ConnectionPendingResponsesMax / 4 * 3
-                && _bytes <= BytesMax / 4 * 3;
-            wake = (hasRoom || _count == 0) && TakeReaderWait(ReaderWait.Room);
+            relief = connection.Admission.OnReleased(response);
             drained = _draining && _count == 0;
         }
 
-        charged.Release(response.SharedBytes);
-        if (wake)
-        {
-            _readerWake.Set();
-        }
-
+        relief.Give();
         return drained;
     }
 
@@ -361,7 +222,7 @@ public sealed partial class ResponseQueue(
     public List<SafeHandle> ListFiles()
     {
         List<SafeHandle> files = [];
-        lock (_gate)
+        lock (gate)
         {
             AddFrom(_taken);
             AddFrom(_head);
@@ -387,7 +248,7 @@ public sealed partial class ResponseQueue(
     /// <summary>Whether a response that is already written waits behind a pending one.</summary>
     public bool HasReadyBehind(PendingResponse pending)
     {
-        lock (_gate)
+        lock (gate)
         {
             var next = _closed ? null : pending.Next;
             while (next is { State: not ResponseState.Ready })
@@ -399,35 +260,85 @@ public sealed partial class ResponseQueue(
         }
     }
 
-    /// <summary>Lets the read loop ask again, if it waits.</summary>
-    public void WakeReader()
+    /// <summary>No further request is admitted.</summary>
+    /// <returns>True when nothing is left to be answered.</returns>
+    public bool BeginDrain()
     {
-        bool wake;
-        lock (_gate)
+        bool isEmpty;
+        lock (gate)
         {
-            wake = TakeReaderWait(_readerWait);
+            _draining = true;
+            isEmpty = _count == 0;
         }
 
-        if (wake)
+        connection.Admission.WakeReader();
+        return isEmpty;
+    }
+
+    /// <summary>Drops all responses: the completed ones now, each of the others when it is completed.</summary>
+    public void Close()
+    {
+        PendingResponse? completed;
+        Relief ofOthers, ofWrites;
+        bool wakeSender;
+        lock (gate)
         {
-            _readerWake.Set();
+            if (_closed)
+            {
+                return;
+            }
+
+            _closed = true;
+            (ofOthers, ofWrites) = connection.Admission.OnClosed(_head);
+            completed = OrphanAll();
+            wakeSender = !_sending;
+            _sending = true;
+        }
+
+        ofOthers.Give();
+        ofWrites.Give();
+        connection.Admission.WakeReader();
+        while (completed is not null)
+        {
+            var next = completed.Next;
+            connection.Recycle(completed);
+            completed = next;
+        }
+
+        if (wakeSender)
+        {
+            NodeEnvironment.Current.Queue(this);
         }
     }
 
     /// <summary>Starts the sending loop.</summary>
     public void Execute() => _senderWake.Set();
 
-    /// <summary>Counts the memory of a written response like a request's, since it is in use until the response is
-    /// sent.</summary>
-    private void ChargeWritten(PendingResponse response)
+    /// <summary>Empties the queue: returns the completed responses as a chain and leaves the others to whoever
+    /// completes them.</summary>
+    private PendingResponse? OrphanAll()
     {
-        long bytes = response.Frame.PooledBytes;
-        if (bytes > 0)
+        PendingResponse? completed = null;
+        for (var response = _head; response is not null;)
         {
-            response.ChargedBytes += bytes;
-            _bytes += bytes;
-            BudgetOf(response).Charge(bytes);
+            var next = response.Next;
+            response.Next = null;
+            _count--;
+            if (response.State == ResponseState.Pending)
+            {
+                response.State = ResponseState.Orphaned;
+            }
+            else
+            {
+                response.Next = completed;
+                completed = response;
+            }
+
+            response = next;
         }
+
+        (_head, _tail) = (null, null);
+        return completed;
     }
 
     private static bool IsReady(PendingResponse? response) =>
@@ -441,27 +352,6 @@ public sealed partial class ResponseQueue(
         }
 
         _sending = true;
-        return true;
-    }
-
-    private bool WaitsWhileMuted()
-    {
-        if (_mutesCount > 0)
-        {
-            _readerWait = ReaderWait.Sound;
-        }
-
-        return _mutesCount > 0;
-    }
-
-    private bool TakeReaderWait(ReaderWait reason)
-    {
-        if (_readerWait == ReaderWait.None || _readerWait != reason)
-        {
-            return false;
-        }
-
-        _readerWait = ReaderWait.None;
         return true;
     }
 }

@@ -371,7 +371,7 @@ public sealed class SocketListener : IAsyncDisposable
         {
             foreach ((_, (Connection connection, _)) in _connections)
             {
-                connection.CloseIfStalled(shortage);
+                connection.StallWatch.Look(shortage);
             }
         }
     }

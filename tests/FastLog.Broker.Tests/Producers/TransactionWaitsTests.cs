@@ -160,7 +160,7 @@ public sealed class TransactionWaitsTests : IAsyncDisposable
 
         _client.SendOnly(_client.Frame(_producer.Request("t", "b"), NewProduce));
 
-        Wait.Until(() => _connection.Queue.IsWaitingForOthers);
+        Wait.Until(() => _connection.Admission.IsWaitingForOthers);
         Assert.Equal(4, State.Line.JoinedCount);
         ThawCoordinator();
         Assert.Equal([0, 1, 2, 3, 4], Enumerable.Range(0, 5).Select(_ => ReceiveOffset(NewProduce)));
