@@ -49,4 +49,8 @@ public readonly record struct TrafficShares(long QueuedBytes)
 
     /// <summary>The shares of a node with so much memory.</summary>
     public static TrafficShares OfMemory(long memoryBytes) => new(Math.Max(memoryBytes / 16, 1));
+
+    /// <summary>What TLS reads ahead. All nodes and clients of a process share it, so it follows the heap alone.
+    /// </summary>
+    public static long TlsReadAheadBytesOf(long heapBytes) => heapBytes / 32;
 }

@@ -19,11 +19,6 @@ internal sealed class EncryptedStream : NetworkStream
     private const int ReadAheadBytes = 128 * 1024;
     private const int RecordBytes = 16 * 1024;
 
-    // For the whole process, since a connection that waits for memory keeps what it has read ahead. Beyond this,
-    // connections receive one record at a time.
-    private static readonly long ReadAheadsCountMax =
-        GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 32 / ReadAheadBytes;
-
     private static int _readAheadsCount;
 
     // The receiving task writes too, when the peer renegotiates.
@@ -164,7 +159,7 @@ internal sealed class EncryptedStream : NetworkStream
     /// <summary>False if neither bytes nor the end of the stream have arrived.</summary>
     private bool TryReceive()
     {
-        var readsAhead = Volatile.Read(ref _readAheadsCount) < ReadAheadsCountMax;
+        var readsAhead = Volatile.Read(ref _readAheadsCount) < TlsReadAhead.BytesMax / ReadAheadBytes;
         var array = ArrayPool<byte>.Shared.Rent(readsAhead ? ReadAheadBytes : RecordBytes);
         var received = _calls.Receive(array, out var error);
         _expectsMore = received == array.Length;

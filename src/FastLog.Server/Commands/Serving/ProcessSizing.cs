@@ -1,6 +1,7 @@
 using FastLog.Configs;
 using FastLog.Protocol;
 using FastLog.Records;
+using FastLog.Security.Tls;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Server.Commands.Serving;
@@ -36,6 +37,7 @@ internal static class ProcessSizing
             LimitHeap(defaults.HeapBytes);
         }
 
+        LimitTls();
         var keys = defaults.KeysFor(config);
         var fitted = keys.Count > 0 ? config.WithDefaults(keys) : config;
         return (fitted, Tell);
@@ -57,6 +59,8 @@ internal static class ProcessSizing
 
     private static (BrokerConfig Config, Action Tell) FitToMachine(BrokerConfig config, int cpusCount, ILogger log)
     {
+        LimitTls();
+
         // Without a limit, the heap may take all of the machine's memory.
         var keys = new MemoryDefaults(HeapBytes, cpusCount).MachineKeysFor(config);
         var fitted = keys.Count > 0 ? config.WithDefaults(keys) : config;
@@ -83,6 +87,8 @@ internal static class ProcessSizing
             log.LogWarning("{Problem}", problem);
         }
     }
+
+    private static void LimitTls() => TlsReadAhead.BytesMax = TrafficShares.TlsReadAheadBytesOf(HeapBytes);
 
     private static bool IsGiven(string setting) =>
         !string.IsNullOrEmpty(Environment.GetEnvironmentVariable($"DOTNET_{setting}"));
