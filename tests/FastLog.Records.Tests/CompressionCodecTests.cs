@@ -252,6 +252,25 @@ public class CompressionCodecTests
     }
 
     [Fact]
+    public void Gzip_takes_only_the_room_that_the_packed_bytes_need()
+    {
+        var packed = new ArrayBufferWriter<byte>();
+
+        CompressionCodecs.For(CompressionType.Gzip).Compress(new byte[1 << 20], packed);
+
+        Assert.InRange(packed.Capacity, packed.WrittenCount, 16 << 10);
+    }
+
+    [Fact]
+    public void Gzip_refuses_a_stream_of_zlib_as_Kafka_does()
+    {
+        var packed = new byte[100];
+        Assert.True(ZLibEncoder.TryCompress("records"u8, packed, out var length));
+
+        Assert.Throws<RecordFormatException>(() => Unpack(CompressionType.Gzip, packed[..length]));
+    }
+
+    [Fact]
     public void A_library_that_is_absent_or_too_old_is_not_used()
     {
         Assert.True(NativeCodecLibrary.IsFound("liblz4.so.1", "LZ4_decompress_safe"));

@@ -8,17 +8,27 @@ namespace FastLog.Records;
 internal sealed class GzipCodec() : SequenceCodec<GZipDecoder>("A gzip stream")
 {
     private const int DefaultLevel = 6;
+    private const int PieceBytesMin = 4096;
 
     public override CompressionType Type => CompressionType.Gzip;
 
     public override void Compress(ReadOnlySpan<byte> source, IBufferWriter<byte> destination, int? level = null)
     {
         ArgumentNullException.ThrowIfNull(destination);
-        var output = destination.GetSpan(checked((int)GZipEncoder.GetMaxCompressedLength(source.Length)));
-        var quality = level is >= 1 and <= 9 ? level.Value : DefaultLevel;
-        var isPacked = GZipEncoder.TryCompress(source, output, out var written, quality);
-        Invariant.Check(isPacked, "gzip packs anything into a buffer of the bound's size.");
-        destination.Advance(written);
+        using var encoder = new GZipEncoder(level is >= 1 and <= 9 ? level.Value : DefaultLevel);
+
+        // Piece by piece, because a producer's batch keeps the room that it has once asked for.
+        OperationStatus status;
+        do
+        {
+            var output = destination.GetSpan(PieceBytesMin);
+            status = encoder.Compress(source, output, out var consumed, out var written, isFinalBlock: true);
+            source = source[consumed..];
+            destination.Advance(written);
+        }
+        while (status == OperationStatus.DestinationTooSmall);
+
+        Invariant.Check(status == OperationStatus.Done, "gzip packs any bytes.");
     }
 
     protected override GZipDecoder NewDecoder() => new();
