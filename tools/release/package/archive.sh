@@ -30,3 +30,8 @@ expect "the data outlasts the program's folder" "$(seq 1000)" fastlog consume or
 expect "bench local measures the machine" "*records/s*p99*" \
   fastlog bench local --dir measured --warmup-seconds 2 --duration-seconds 2
 expect "it leaves only its report" fastlog-bench.html find measured fastlog-bench.html -not -name measured
+
+kill $! && wait $!
+# shellcheck disable=SC2016 # for the user's shell
+"${as_user[@]}" bash -euo pipefail -c 'PATH=$PWD/fastlog/bin:$PATH; cd "$(mktemp -d -p ~)"
+  source /check/steps.sh; source /check/brokers.sh; source /check/features.sh'
