@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using FastLog.Load.Results;
 using FastLog.LoadGen.Drivers;
+using FastLog.LoadGen.Reports;
 using FastLog.LoadGen.Results;
 using static FastLog.LoadGen.Results.KnownFigures;
 using static FastLog.LoadGen.Tests.Samples;

@@ -49,7 +49,7 @@ make_prefix() {
   ln -s ../lib/fastlog/fastlog "$prefix/bin/fastlog"
   # Not in bin, where they would hide the scripts of a Kafka on the same machine.
   while read -r name; do
-    ln -s ../fastlog "$prefix/lib/fastlog/kafka-bin/$name"
+    ln -sf ../fastlog "$prefix/lib/fastlog/kafka-bin/$name"
   done <"$top/src/FastLog.Server/Commands/Scripts/names.txt"
 
   # The pages show defaults, which must not be those of whoever builds them.

@@ -113,7 +113,9 @@ public sealed class TieredStorageTests(SharedMinio minio) : IClassFixture<Shared
         string[] texts = [broker.Process.Output.ToString(), string.Join('\n', configs), bundle];
         Assert.All(texts, text => Assert.Contains(key, text));
         Assert.All(texts, text => Assert.DoesNotMatch(Secrets, text));
-        Assert.Contains("AWSSDK.S3.dll", broker.Process.MappedFiles);
+
+        // A native executable has its libraries compiled in.
+        Assert.Equal(File.Exists($"{TestRunPaths.Server}.dll"), broker.Process.MappedFiles.Contains("AWSSDK.S3.dll"));
     }
 
     [Fact]
