@@ -167,7 +167,7 @@ public sealed partial record BrokerConfig
     public required int AppendBufferBytes { get; init; }
 
     /// <summary><c>log.append.history.bytes</c>.</summary>
-    public required long AppendHistoryBytes { get; init; }
+    public required long AppendLookbackBytes { get; init; }
 
     /// <summary><c>log.direct.write.enable</c>.</summary>
     public required bool IsDirectWriteEnabled { get; init; }

@@ -132,7 +132,7 @@ internal sealed partial class BrokerConfigReader
             FlushLatencyMsMax = Int("log.flush.latency.max.ms"),
             CachedTailBytes = Int("log.cache.tail.bytes") is >= 0 and var tailBytes ? tailBytes : int.MaxValue,
             AppendBufferBytes = Int("log.append.buffer.bytes"),
-            AppendHistoryBytes = Long("log.append.history.bytes"),
+            AppendLookbackBytes = Long("log.append.history.bytes"),
             IsDirectWriteEnabled = Flag("log.direct.write.enable"),
             IndexCacheBytes = Int("log.index.cache.bytes"),
             SyncThreadsPerDataDir = Int("num.sync.threads.per.data.dir"),

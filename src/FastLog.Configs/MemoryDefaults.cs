@@ -21,7 +21,7 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
     private const string RequestKey = "socket.request.max.bytes";
     private const string ConnectionsKey = "max.connections";
     private const string TailCacheKey = "log.append.buffer.bytes";
-    private const string HistoryKey = "log.append.history.bytes";
+    private const string LookbackKey = "log.append.history.bytes";
     private const string FetchersKey = "num.replica.fetchers";
     private const long KiB = 1024;
     private const long MiB = 1024 * KiB;
@@ -176,13 +176,13 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
         var wantedBytes =
             Math.Clamp(TailCacheBytesPerCpu * cpusCount / directoriesCount, usualBytes, TailCacheBytesMax);
         var fetchersCount = Math.Min(cpusCount / CpusPerFetcher, memoryBytes / BytesPerFetcher);
-        var hasHistory = memoryBytes >= RoomyBytes && !config.Values.IsSet(TailCacheKey);
+        var hasLookback = memoryBytes >= RoomyBytes && !config.Values.IsSet(TailCacheKey);
         (string Key, long Value)[] rows =
         [
             (TailCacheKey, Math.Clamp(memoryBytes / TailCacheDivisor / directoriesCount, 1, wantedBytes)),
 
-            // The kernel takes history back when others need the memory, so it competes only with the page cache.
-            (HistoryKey, hasHistory ? memoryBytes / 2 / directoriesCount : 0),
+            // The kernel takes lookback back when others need the memory, so it competes only with the page cache.
+            (LookbackKey, hasLookback ? memoryBytes / 2 / directoriesCount : 0),
             (FetchersKey, Math.Clamp(fetchersCount, 1, FetchersCountMax)),
         ];
         var chosen = rows.Where(row => row.Value != NumberOf(BrokerConfigDefinitions.Catalog[row.Key].Default))

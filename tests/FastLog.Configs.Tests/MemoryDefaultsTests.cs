@@ -120,7 +120,7 @@ public sealed class MemoryDefaultsTests
     }
 
     [Fact]
-    public void Much_memory_changes_only_the_history() =>
+    public void Much_memory_changes_only_the_lookback() =>
         Assert.Equal(["log.append.history.bytes"], new MemoryDefaults(16_384 * MiB, 2).KeysFor(Parse("")).Keys);
 
     [Theory]
@@ -129,8 +129,8 @@ public sealed class MemoryDefaultsTests
     [InlineData(16_384, "log.dirs=/a,/b", 4096)]
     [InlineData(16_384, "log.append.buffer.bytes=268435456", 0)]
     [InlineData(16_384, "log.append.history.bytes=1048576", 1)]
-    public void The_directories_share_half_of_the_memory_for_history(long memoryMiB, string text, long historyMiB) =>
-        Assert.Equal(historyMiB * MiB, Fit(memoryMiB, text).AppendHistoryBytes);
+    public void The_directories_share_half_of_the_memory_for_lookback(long memoryMiB, string text, long lookbackMiB) =>
+        Assert.Equal(lookbackMiB * MiB, Fit(memoryMiB, text).AppendLookbackBytes);
 
     [Theory]
     [InlineData(256, "", "6291456", null)]

@@ -67,12 +67,12 @@ public sealed record CapacityReport(double Seconds, string Summary)
         };
         var unknown = disks.Select(disk => disk.Whole).Append(cores).FirstOrDefault(one => one.Load is null);
         var concluded = report.Conclude(unknown);
-        return concluded with { Summary = concluded.Summary + HistoryIn(window), Advice = [.. report.Advise(unknown)] };
+        return concluded with { Summary = concluded.Summary + MemoryIn(window), Advice = [.. report.Advise(unknown)] };
     }
 
     // A directory with only quiet partitions holds a few seconds at most, which says nothing about the busy ones.
-    private static string HistoryIn(CapacityWindow window) =>
-        window.After.Directories.Values.Select(one => one.Load.HistorySeconds).DefaultIfEmpty().Max()
+    private static string MemoryIn(CapacityWindow window) =>
+        window.After.Directories.Values.Select(one => one.Load.CachedSeconds).DefaultIfEmpty().Max()
             is > 0 and var most
             ? Invariant($" Its memory holds up to {most} s of the busy partitions, beside the page cache.")
             : "";

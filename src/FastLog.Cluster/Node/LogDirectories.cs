@@ -191,7 +191,7 @@ public sealed class LogDirectories
         FlushBackoffMs = config.FlushBackoffMs,
         CachedTailBytes = config.CachedTailBytes,
         AppendBufferBytes = config.AppendBufferBytes,
-        HistoryBytes = config.AppendHistoryBytes,
+        LookbackBytes = config.AppendLookbackBytes,
         IsDirectWriteEnabled = config.IsDirectWriteEnabled,
         IndexCacheBytes = config.IndexCacheBytes,
         SyncThreadsMax = config.SyncThreadsPerDataDir,

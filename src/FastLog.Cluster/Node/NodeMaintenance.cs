@@ -40,12 +40,12 @@ public sealed class NodeMaintenance(
         InMemory(ShortPeriodMs, () => ConfigureDisks(config()));
         InMemory(ShortPeriodMs, () => Backlogs?.Measure());
         InMemory(ShortPeriodMs, FlushOverdue);
-        InMemory(ShortPeriodMs, HoldHistory);
+        InMemory(ShortPeriodMs, HoldLookback);
         InMemory(ShortPeriodMs, replicas.RetryIncomplete);
         InMemory(ShortPeriodMs, replicas.GiveUpDamaged);
         InMemory(given.ProducerIdExpirationCheckIntervalMs, () => ExpireProducers(config().ProducerIdExpirationMs));
         _jobs.AddRange(directories.Select(one => WriteBehindJob(one, time)));
-        OnDisks(ShortPeriodMs, directory => directory.GrowHistory());
+        OnDisks(ShortPeriodMs, directory => directory.GrowLookback());
         OnDisks(ShortPeriodMs, LookAtSpace);
         OnDisks(ShortPeriodMs, LookAtSegments);
         OnDisks(ShortPeriodMs, directory => directory.ClearJournal());
@@ -88,12 +88,12 @@ public sealed class NodeMaintenance(
         ShortPeriodMs,
         ShortPeriodMs);
 
-    private void HoldHistory()
+    private void HoldLookback()
     {
         var spareBytes = new Lazy<long>(() => SpareMemory.ReadBytes(KernelFiles.Real) / directories.Count);
         foreach (var directory in directories)
         {
-            directory.HoldHistory(() => spareBytes.Value);
+            directory.HoldLookback(() => spareBytes.Value);
         }
     }
 

@@ -68,15 +68,15 @@ public sealed class DiskDevice
     /// <summary>How the commits have lately loaded the device.</summary>
     public CommitLoad CommitLoad => Read(static device => device._commitLoad);
 
-    /// <inheritdoc cref="DiskSettings.HasHistory"/>
-    public bool HasHistory
+    /// <inheritdoc cref="DiskSettings.HasLookback"/>
+    public bool HasLookback
     {
-        get => Read(static device => device._settings.HasHistory);
+        get => Read(static device => device._settings.HasLookback);
         set
         {
             lock (_lock)
             {
-                _settings = _settings with { HasHistory = value };
+                _settings = _settings with { HasLookback = value };
             }
         }
     }

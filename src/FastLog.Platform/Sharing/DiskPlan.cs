@@ -107,9 +107,9 @@ public readonly record struct DiskPlan
         var writesOnce = isFull && !load.IsJournalApart;
         var movesCommits = writesOnce && needs.Gain > (isAnyUrgent ? GainMin / 10 : GainMin);
 
-        // History keeps records where the page cache may not: some hosts drop unread pages after a few seconds.
+        // Lookback keeps records where the page cache may not: some hosts drop unread pages after a few seconds.
         var isRateHigh = load.RecordBytes >= settings.DirectBytesPerSecondMin
-            * (load.LacksCores || settings.HasHistory ? 0.25 : 1) * (before.IsRateHigh ? 0.7 : 1);
+            * (load.LacksCores || settings.HasLookback ? 0.25 : 1) * (before.IsRateHigh ? 0.7 : 1);
         var areRequestsScarce = movesCommits || (writesOnce && (load.IsSaturated || load.ProbeRequests is not null))
             || needs.LeastShare(beside: default) > FullShare;
 
@@ -169,7 +169,7 @@ public readonly record struct DiskPlan
 
     /// <summary>
     /// Whose records keep their copy in the page cache on a full disk, although that takes requests. The copy saves a
-    /// read only if it is still there when the reader comes. Late consumers have the tail cache's history instead.
+    /// read only if it is still there when the reader comes. Late consumers have the tail cache's lookback instead.
     /// </summary>
     private static Readers ChooseCached(ReadOnlySpan<Backlog> backlogs, DiskSettings settings)
     {

@@ -10,8 +10,8 @@ public readonly record struct DiskSettings(PlannerScale Scale, int LatencyMsMax,
     public static DiskSettings Default { get; } =
         new(PlannerScale.Real, LatencyMsMax: 100, DirectBytesPerSecondMin: 130_000_000);
 
-    /// <summary>Whether what bypasses the page cache stays in the tail cache's history.</summary>
-    public bool HasHistory { get; init; }
+    /// <summary>Whether what bypasses the page cache stays in the tail cache's lookback.</summary>
+    public bool HasLookback { get; init; }
 
     /// <summary>How many bytes of records the page cache is expected to keep: half of the node's memory.</summary>
     public long PageCacheBytes { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;

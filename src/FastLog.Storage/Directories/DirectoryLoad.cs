@@ -36,8 +36,8 @@ public sealed record DirectoryLoad
     /// <inheritdoc cref="KnownDiskLimit.ContradictsSettings"/>
     public bool ContradictsSettings { get; init; }
 
-    /// <inheritdoc cref="Gathering.TailCache.HistorySeconds"/>
-    public long HistorySeconds { get; init; }
+    /// <inheritdoc cref="Gathering.TailCache.CachedSeconds"/>
+    public long CachedSeconds { get; init; }
 
     internal static DirectoryLoad Read(GroupCommitFlusher flusher, DiskDevice device, KnownDiskLimit limit)
     {

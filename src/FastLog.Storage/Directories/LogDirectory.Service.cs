@@ -9,13 +9,13 @@ namespace FastLog.Storage;
 /// <content>What the directory does for its logs: syncing, checkpoints, failure, and the end.</content>
 public sealed partial class LogDirectory
 {
-    // History grows with less than a core, and not at a peak of the load that the cores set, which would notice that.
+    // Lookback grows with less than a core, and not at a peak of the load that the cores set, which would notice that.
     private const int GrowthMsMax = 750;
     private const double GrowthCoresShareMax = 0.6;
 
     private const int SyncAllLogsMin = 16;
 
-    private readonly CoreGauge _historyCores = new();
+    private readonly CoreGauge _lookbackCores = new();
     private readonly WriteBehindPass _writeBehind = new();
 
     /// <summary>
@@ -121,20 +121,20 @@ public sealed partial class LogDirectory
 
     /// <summary>Says how much memory for recent records need not be offered to the kernel. For the broker's
     /// scheduler, once a second. It never waits for the disk.</summary>
-    public void HoldHistory(Func<long> readSpareBytes)
+    public void HoldLookback(Func<long> readSpareBytes)
     {
-        if (_resources.TailCache?.History is { } history)
+        if (_resources.TailCache?.Lookback is { } lookback)
         {
-            history.HoldUpTo(history.WasUsed ? readSpareBytes() : 0);
+            lookback.HoldUpTo(lookback.WasUsed ? readSpareBytes() : 0);
         }
     }
 
     /// <summary>Lets the memory for recent records grow, with CPU time that nothing else needs. For the broker's
     /// scheduler, once a second.</summary>
-    public void GrowHistory()
+    public void GrowLookback()
     {
-        if (_resources.TailCache?.History is not { WantsToGrow: true } history
-            || (_historyCores.WereFull(GrowthCoresShareMax) && !Disk.Device.AreRequestsScarce))
+        if (_resources.TailCache?.Lookback is not { WantsToGrow: true } lookback
+            || (_lookbackCores.WereFull(GrowthCoresShareMax) && !Disk.Device.AreRequestsScarce))
         {
             return;
         }
@@ -143,7 +143,7 @@ public sealed partial class LogDirectory
         var (since, hasGrown) = (time.GetTimestamp(), true);
         while (hasGrown && time.GetElapsedTime(since).TotalMilliseconds < GrowthMsMax)
         {
-            hasGrown = history.TryGrow();
+            hasGrown = lookback.TryGrow();
         }
     }
 

@@ -76,7 +76,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
             OpenFiles = openFiles,
             Writeback = new Writeback(Disk, options.WritebackStepBytes, Fail),
         };
-        Disk.Device.HasHistory = _resources.TailCache?.History is not null;
+        Disk.Device.HasLookback = _resources.TailCache?.Lookback is not null;
         Checkpoints = new DirectoryCheckpoints(path, _resources);
         DiskLimit = new KnownDiskLimit(new DiskLimitFile(files, path), Disk.Device);
         Kept = new KeptLogs(path, _resources);
@@ -157,8 +157,8 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     /// <summary>Memory that the tail cache takes; see <see cref="LogDirectoryOptions.AppendBufferBytes"/>.</summary>
     public long AppendBufferUsedBytes => _resources.TailCache?.UsedBytes ?? 0;
 
-    /// <inheritdoc cref="Gathering.TailCache.HistorySeconds"/>
-    public long HistorySeconds => _resources.TailCache?.HistorySeconds ?? 0;
+    /// <inheritdoc cref="Gathering.TailCache.CachedSeconds"/>
+    public long CachedSeconds => _resources.TailCache?.CachedSeconds ?? 0;
 
     /// <summary>How full the disk is.</summary>
     public DirectorySpace Space => _resources.Space;
@@ -178,7 +178,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
 
     /// <summary>Takes a snapshot, without waiting for the disk.</summary>
     public DirectoryLoad ReadLoad() =>
-        DirectoryLoad.Read(_flusher, Disk.Device, DiskLimit) with { HistorySeconds = HistorySeconds };
+        DirectoryLoad.Read(_flusher, Disk.Device, DiskLimit) with { CachedSeconds = CachedSeconds };
 
     /// <summary>Takes what the settings say of the disk, without waiting for it.</summary>
     public void ConfigureDisk(DiskLimit limit, int latencyMsMax)

@@ -108,7 +108,7 @@ public static class StorageMetrics
             "The recent records that the broker's own memory holds, beside the page cache.");
         meter.CreateObservableGauge(
             "fastlog.log.directory.cache.history",
-            () => PerDirectory(directories, directory => directory.HistorySeconds),
+            () => PerDirectory(directories, directory => directory.CachedSeconds),
             "s",
             "How long ago the oldest of those records were written.");
         meter.CreateObservableGauge(

@@ -16,14 +16,14 @@ public sealed class CachedTail(TailCache cache)
     private readonly Lock _lock = new();
     private readonly List<Chunk> _chunks = [];
 
-    // The chunks before it were given back. They leave the list in bulk, because a long history has thousands.
+    // The chunks before it were given back. They leave the list in bulk, because a long lookback has thousands.
     private int _first;
 
     // The chunks from here on are open.
     private int _sealedEnd;
 
-    // From the start of this range on, all chunks are of the history. Its end is that of the last append that asked so.
-    private (long Start, long End) _history;
+    // From the start of this range on, all chunks are of the ring. Its end is that of the last append that asked so.
+    private (long Start, long End) _lookback;
     private long _start;
     private long _writtenEnd;
     private long _end;
@@ -63,21 +63,21 @@ public sealed class CachedTail(TailCache cache)
     /// <summary>Where the bytes end that were here and are gone.</summary>
     public long EvictedEnd => Volatile.Read(ref _evictedEnd);
 
-    /// <summary>Whether some bytes here are history. Chunks leave in their order, so all later ones stay as long.
+    /// <summary>Whether some bytes here are lookback. Chunks leave in their order, so all later ones stay as long.
     /// </summary>
-    public bool HasHistory => Volatile.Read(ref _history.End) > Volatile.Read(ref _start);
+    public bool HasLookback => Volatile.Read(ref _lookback.End) > Volatile.Read(ref _start);
 
     /// <summary>Copies bytes to the file's end; false when the cache has no room for them.</summary>
     /// <param name="position">The file's end.</param>
     /// <param name="head">The first of the bytes.</param>
     /// <param name="payload">The others.</param>
-    /// <param name="isHistory">Whether they will bypass the page cache, and are to stay while there is room.</param>
+    /// <param name="isLookback">Whether they will bypass the page cache, and are to stay while there is room.</param>
     public bool TryAdd(
-        long position, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload, bool isHistory = false)
+        long position, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload, bool isLookback = false)
     {
         var end = position + head.Length + payload.Length;
-        var chunk = FindOpenChunk(position, end, isHistory &= cache.History is not null);
-        while (chunk is null && (chunk = TryCover(position, end, isHistory, out var lack)) is null)
+        var chunk = FindOpenChunk(position, end, isLookback &= cache.Lookback is not null);
+        while (chunk is null && (chunk = TryCover(position, end, isLookback, out var lack)) is null)
         {
             if (!(lack.Ring?.TryAdvance(lack.Count) ?? cache.TryEvict()))
             {
@@ -197,7 +197,7 @@ public sealed class CachedTail(TailCache cache)
             var freesChunk = hasEnded || end / ChunkBytes > _writtenEnd / ChunkBytes;
             (_writtenEnd, _hasEnded) = (end, hasEnded);
             SetOpen(hasEnded ? null : _open);
-            if (!isKept && !HasHistory)
+            if (!isKept && !HasLookback)
             {
                 Evict(end);
             }
@@ -240,12 +240,12 @@ public sealed class CachedTail(TailCache cache)
         }
     }
 
-    /// <summary>The same, but only before the history, which its ring evicts.</summary>
-    public void EvictUnlessHistory(long end)
+    /// <summary>The same, but only before the lookback, which its ring evicts.</summary>
+    public void EvictUnlessLookback(long end)
     {
         lock (_lock)
         {
-            Evict(HasHistory ? Math.Min(end, _history.Start) : end);
+            Evict(HasLookback ? Math.Min(end, _lookback.Start) : end);
         }
     }
 
@@ -262,7 +262,7 @@ public sealed class CachedTail(TailCache cache)
             Volatile.Write(ref _end, end);
             Volatile.Write(ref _start, end);
             Interlocked.Increment(ref _clearsCount);
-            (_writtenEnd, _history) = (end, default);
+            (_writtenEnd, _lookback) = (end, default);
             GiveBack(_chunks.Count - _first);
         }
     }
@@ -328,17 +328,17 @@ public sealed class CachedTail(TailCache cache)
     }
 
     // Most small appends fit into the open chunk, and take no lock.
-    private Chunk? FindOpenChunk(long start, long end, bool isHistory)
+    private Chunk? FindOpenChunk(long start, long end, bool isLookback)
     {
         var isWithinChunk = start % ChunkBytes != 0 && (end - 1) / ChunkBytes == start / ChunkBytes;
-        if (_open is not { } open || start != _end || !isWithinChunk || (isHistory && !HasHistory))
+        if (_open is not { } open || start != _end || !isWithinChunk || (isLookback && !HasLookback))
         {
             return null;
         }
 
-        if (isHistory)
+        if (isLookback)
         {
-            Volatile.Write(ref _history.End, end);
+            Volatile.Write(ref _lookback.End, end);
         }
 
         return open;
@@ -355,7 +355,7 @@ public sealed class CachedTail(TailCache cache)
     }
 
     // Gives the chunk in which the range starts.
-    private Chunk? TryCover(long start, long end, bool isHistory, out (HistoryRing? Ring, int Count) lack)
+    private Chunk? TryCover(long start, long end, bool isLookback, out (LookbackRing? Ring, int Count) lack)
     {
         lock (_lock)
         {
@@ -363,7 +363,7 @@ public sealed class CachedTail(TailCache cache)
             var before = _chunks.Count;
             var position = before > 0 ? _chunks[^1].RunningIndex + ChunkBytes : start - (start % ChunkBytes);
             Invariant.Check((before == 0 || start == _end) && end > start, "a tail has no gap");
-            var ring = isHistory || HasHistory ? cache.History : null;
+            var ring = isLookback || HasLookback ? cache.Lookback : null;
             lack = (ring, (int)((end - position + ChunkBytes - 1) / ChunkBytes));
             if (end > position && !(ring?.TryLend(lack.Count, this, _chunks) ?? cache.TryLend(lack.Count, _chunks)))
             {
@@ -378,9 +378,9 @@ public sealed class CachedTail(TailCache cache)
                 Volatile.Write(ref _end, _writtenEnd = start);
             }
 
-            if (isHistory)
+            if (isLookback)
             {
-                _history = (HasHistory ? _history.Start : position, end);
+                _lookback = (HasLookback ? _lookback.Start : position, end);
             }
 
             for (var i = before; i < _chunks.Count; i++, position += ChunkBytes)
@@ -399,9 +399,9 @@ public sealed class CachedTail(TailCache cache)
         if (_chunks.Count > 0 && _sealedEnd == _chunks.Count && _end % ChunkBytes != 0)
         {
             var last = _chunks[--_sealedEnd];
-            if (last.IsOfHistory)
+            if (last.IsOfLookback)
             {
-                cache.History!.Reopen(last);
+                cache.Lookback!.Reopen(last);
             }
 
             if (last.HasLost(_start - last.RunningIndex, _end - last.RunningIndex))
@@ -421,9 +421,9 @@ public sealed class CachedTail(TailCache cache)
     {
         for (; _sealedEnd < index; _sealedEnd++)
         {
-            if (_chunks[_sealedEnd].IsOfHistory)
+            if (_chunks[_sealedEnd].IsOfLookback)
             {
-                cache.History!.Seal(_chunks[_sealedEnd]);
+                cache.Lookback!.Seal(_chunks[_sealedEnd]);
             }
         }
     }

@@ -6,7 +6,7 @@ namespace FastLog.Storage.Gathering;
 
 /// <summary>
 /// A piece of the <see cref="TailCache"/>. While it is lent, it stands for a piece of a file. The kernel may take the
-/// pages of a sealed chunk of the <see cref="HistoryRing"/>, which turns them into zeros.
+/// pages of a sealed chunk of the <see cref="LookbackRing"/>, which turns them into zeros.
 /// </summary>
 public sealed class Chunk : ReadOnlySequenceSegment<byte>
 {
@@ -24,7 +24,7 @@ public sealed class Chunk : ReadOnlySequenceSegment<byte>
 
     public Chunk? Following => (Chunk?)Next;
 
-    public bool IsOfHistory { get; init; }
+    public bool IsOfLookback { get; init; }
 
     public bool HasNotedPages => _filledPages != 0;
 

@@ -1,6 +1,6 @@
 namespace FastLog.Storage.Gathering;
 
-/// <summary>What a chunk of a <see cref="HistoryRing"/> is used for.</summary>
+/// <summary>What a chunk of a <see cref="LookbackRing"/> is used for.</summary>
 public enum ChunkState
 {
     Free,

@@ -66,8 +66,8 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
     /// <summary>Whether the newest bytes leave for the device without a copy in the page cache.</summary>
     public bool IsDirect => _isDirect;
 
-    /// <inheritdoc cref="CachedTail.HasHistory"/>
-    public bool HasHistory => _gathered?.HasHistory == true;
+    /// <inheritdoc cref="CachedTail.HasLookback"/>
+    public bool HasLookback => _gathered?.HasLookback == true;
 
     /// <summary>Written to and not synced since.</summary>
     public bool IsDirty => WrittenEnd != long.MaxValue || file.IsDirty;
@@ -121,7 +121,7 @@ public sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableF
         var isLargeAndAligned = position % BlockBytes == 0 && sizeInBytes >= DirectBytesMin;
         _isDirect = mayBeDirect && (gathered.IsOpen || isLargeAndAligned || device.AreRequestsScarce);
         _isRead = needs.IsRead || needs.Readers > Readers.AtTail;
-        return gathered.TryAdd(position, head, payload, isHistory: _isDirect && needs.Readers != Readers.Elsewhere);
+        return gathered.TryAdd(position, head, payload, isLookback: _isDirect && needs.Readers != Readers.Elsewhere);
     }
 
     /// <summary>Lets the last chunk go like the others, if the file has all of it. No append is under way.</summary>

@@ -7,8 +7,8 @@ namespace FastLog.Storage.Gathering;
 /// large append gets neighbours, which the disk takes as one piece, and memory that is never needed never becomes
 /// resident. What is written out stays for readers until it is old or appends need its place, the oldest first.
 /// <para>The cache grows only while the heap has room to spare. Otherwise it counts as full.</para>
-/// <para>Bytes that bypass the page cache go to the <see cref="History"/> instead, if there is one.</para>
-/// <para>Safe for threads. Lock order: a tail's lock, then this one, then that of the history.</para>
+/// <para>Bytes that bypass the page cache go to the <see cref="Lookback"/> instead, if there is one.</para>
+/// <para>Safe for threads. Lock order: a tail's lock, then this one, then that of the lookback.</para>
 /// </summary>
 public sealed class TailCache(LogDirectoryOptions options)
 {
@@ -38,10 +38,10 @@ public sealed class TailCache(LogDirectoryOptions options)
     public Func<int, Memory<byte>> Allocate { get; init; } = AllocateIfSpare;
 
     /// <summary>Null if the options allow none, or the kernel could not take its memory back.</summary>
-    public HistoryRing? History { get; } = options.HistoryBytes > 0
-        && (options.HistorySource ?? ReclaimableMemory.TryReserve(options.AppendBufferBytes + options.HistoryBytes))
+    public LookbackRing? Lookback { get; } = options.LookbackBytes > 0
+        && (options.LookbackSource ?? ReclaimableMemory.TryReserve(options.AppendBufferBytes + options.LookbackBytes))
             is { } source
-        ? new(options.AppendBufferBytes, options.HistoryBytes, source)
+        ? new(options.AppendBufferBytes, options.LookbackBytes, source)
         : null;
 
     /// <summary>
@@ -51,14 +51,14 @@ public sealed class TailCache(LogDirectoryOptions options)
     public bool HasRoomForTail => Volatile.Read(ref _openTailsCount) < _chunksMax - (_chunksMax / 4);
 
     /// <summary>Bytes that logs have borrowed.</summary>
-    public long UsedBytes => ((long)Volatile.Read(ref _lentCount) * ChunkBytes) + (History?.UsedBytes ?? 0);
+    public long UsedBytes => ((long)Volatile.Read(ref _lentCount) * ChunkBytes) + (Lookback?.UsedBytes ?? 0);
 
     /// <summary>The age of the oldest bytes that are kept.</summary>
-    public long HistorySeconds
+    public long CachedSeconds
     {
         get
         {
-            var ofRing = History?.Seconds ?? 0;
+            var ofRing = Lookback?.Seconds ?? 0;
             lock (_lock)
             {
                 return Math.Max(ofRing, _kept.TryPeek(out var oldest) ? _tick - oldest.Tick : 0);
@@ -107,9 +107,9 @@ public sealed class TailCache(LogDirectoryOptions options)
         {
             foreach (var chunk in chunks)
             {
-                if (chunk.IsOfHistory)
+                if (chunk.IsOfLookback)
                 {
-                    History!.Return(chunk);
+                    Lookback!.Return(chunk);
                 }
                 else
                 {
@@ -137,7 +137,7 @@ public sealed class TailCache(LogDirectoryOptions options)
         {
         }
 
-        History?.Tick();
+        Lookback?.Tick();
     }
 
     /// <summary>Takes the oldest kept bytes back; false when there are none. The caller holds no tail's lock.</summary>
@@ -154,7 +154,7 @@ public sealed class TailCache(LogDirectoryOptions options)
             _kept.Dequeue();
         }
 
-        oldest.Tail.EvictUnlessHistory(oldest.End);
+        oldest.Tail.EvictUnlessLookback(oldest.End);
         return true;
     }
 

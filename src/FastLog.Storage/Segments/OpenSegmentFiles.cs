@@ -83,8 +83,8 @@ public sealed class OpenSegmentFiles(int filesMax, Action onCrowded, Action<Disk
         {
             for (int i = _segments.Count - 1; i >= 0; i--)
             {
-                // Closing would end the history, which a consumer that has paused may still need.
-                if (!_segments[i].HasHistory && _segments[i].TryCloseIdle(evenIfJustUsed: false))
+                // Closing would end the lookback, which a consumer that has paused may still need.
+                if (!_segments[i].HasLookback && _segments[i].TryCloseIdle(evenIfJustUsed: false))
                     Forget(_segments[i]);
             }
         }

@@ -158,8 +158,8 @@ public sealed class SegmentFile : IDisposable
             CloseFiles();
     }
 
-    /// <inheritdoc cref="GatheringFile.HasHistory"/>
-    internal bool HasHistory => _records.HasHistory;
+    /// <inheritdoc cref="GatheringFile.HasLookback"/>
+    internal bool HasLookback => _records.HasLookback;
 
     /// <summary>
     /// Closes the files if nobody uses them and the log file has nothing unsynced: an error of the disk that comes to light

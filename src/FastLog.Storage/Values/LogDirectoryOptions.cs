@@ -49,10 +49,10 @@ public sealed record LogDirectoryOptions
     public int AppendBufferBytes { get; init; } = 64 * 1024 * 1024;
 
     /// <summary>log.append.history.bytes: further memory of the tail cache, which the kernel may take back.</summary>
-    public long HistoryBytes { get; init; }
+    public long LookbackBytes { get; init; }
 
     /// <summary>Stands in for the kernel in tests.</summary>
-    internal IPageSource? HistorySource { get; init; }
+    internal IPageSource? LookbackSource { get; init; }
 
     /// <summary>log.direct.write.enable: whether logs may be written past the page cache.</summary>
     public bool IsDirectWriteEnabled { get; init; } = true;

@@ -18,9 +18,9 @@ internal static class FuzzedOptions
             // No gathering, too little memory for all logs, or enough; with readers that are forgotten at the next
             // append, or hardly ever.
             AppendBufferBytes = seed / 2 % 4 * 32 * 1024,
-            // No history, or a kernel that takes none of it, some, or all that it is offered.
-            HistoryBytes = seed % 7 < 2 ? 0 : 128 * 1024,
-            HistorySource = new ModelPages(pages => TakeSome(pages, kernel, takenPercent)),
+            // No lookback, or a kernel that takes none of it, some, or all that it is offered.
+            LookbackBytes = seed % 7 < 2 ? 0 : 128 * 1024,
+            LookbackSource = new ModelPages(pages => TakeSome(pages, kernel, takenPercent)),
             UnreadMsMin = seed / 16 % 3 * 300,
             // Direct writes at any rate, or only while the planner saves bytes.
             DirectBytesPerSecondMin = seed % 5 < 2 ? int.MaxValue : 0,

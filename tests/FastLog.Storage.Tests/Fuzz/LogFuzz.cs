@@ -335,10 +335,10 @@ internal sealed class LogFuzz
     {
         _stand.Clock.NowMs += afterMs;
         _stand.Directory.WriteBehind();
-        var history = _stand.Log.Set.Store.Resources.TailCache?.History;
+        var lookback = _stand.Log.Set.Store.Resources.TailCache?.Lookback;
         for (var i = 0; i < 4; i++)
         {
-            history?.TryGrow();
+            lookback?.TryGrow();
         }
         _stand.Directory.RunWriteback();
     }

@@ -1,6 +1,6 @@
 namespace FastLog.Storage.Tests.Logs;
 
-/// <summary>Memory for history, whose offers go to a test instead of the kernel.</summary>
+/// <summary>Memory for lookback, whose offers go to a test instead of the kernel.</summary>
 internal sealed class ModelPages(Action<Memory<byte>> offer) : IPageSource
 {
     public int PageBytes => IFile.BlockBytes;

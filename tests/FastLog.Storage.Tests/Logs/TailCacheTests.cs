@@ -141,25 +141,25 @@ public sealed class TailCacheTests
     [Theory]
     [InlineData(1 << 20, true)]
     [InlineData(0, false)]
-    public void The_disk_is_planned_with_history_only_if_there_is_one(int bufferBytes, bool hasHistory)
+    public void The_disk_is_planned_with_lookback_only_if_there_is_one(int bufferBytes, bool hasLookback)
     {
         var stand = new LogStand(options: LogStand.Options with
         {
             AppendBufferBytes = bufferBytes,
-            HistoryBytes = 1 << 20,
-            HistorySource = new ModelPages(_ => { }),
+            LookbackBytes = 1 << 20,
+            LookbackSource = new ModelPages(_ => { }),
         });
 
-        Assert.Equal(hasHistory, stand.Directory.Disk.Device.HasHistory);
+        Assert.Equal(hasLookback, stand.Directory.Disk.Device.HasLookback);
     }
 
     [Fact]
-    public void History_outlasts_a_pause_of_the_producer()
+    public void Lookback_outlasts_a_pause_of_the_producer()
     {
         var stand = new LogStand(options: LogStand.Options with
         {
-            HistoryBytes = 1 << 20,
-            HistorySource = new ModelPages(_ => { }),
+            LookbackBytes = 1 << 20,
+            LookbackSource = new ModelPages(_ => { }),
         });
         for (var i = 0; i < 3; i++)
         {

@@ -203,10 +203,10 @@ public sealed class DiskTurnTests
     [InlineData(60e6, true, "Late")]
     [InlineData(60e6, false, "AtTail")]
     [InlineData(150e6, false, "Late")]
-    public void History_takes_over_from_the_page_cache_before_the_limit_is_known(
-        double recordBytes, bool hasHistory, string cachedFrom)
+    public void Lookback_takes_over_from_the_page_cache_before_the_limit_is_known(
+        double recordBytes, bool hasLookback, string cachedFrom)
     {
-        var settings = DiskSettings.Default with { HasHistory = hasHistory };
+        var settings = DiskSettings.Default with { HasLookback = hasLookback };
 
         var plan = DiskPlan.Of(limit: default, new DiskLoad { RecordBytes = recordBytes }, [], settings, default);
 

@@ -6,7 +6,7 @@ using FastLog.Testing.Programs;
 namespace FastLog.Storage.Tests.Logs;
 
 /// <summary>What has bypassed the page cache stays in the tail cache, where the kernel may take it back.</summary>
-public sealed class HistoryTests
+public sealed class LookbackTests
 {
     private const int ChunkBytes = TailCache.ChunkBytes;
     private const int PageBytes = 4096;
@@ -16,55 +16,55 @@ public sealed class HistoryTests
     private readonly TailCache _cache;
     private readonly CachedTail _tail;
 
-    public HistoryTests()
+    public LookbackTests()
     {
         _pages = new ModelPages(_offered.Add);
         _cache = new TailCache(LogStand.Options with
         {
             AppendBufferBytes = 4 * ChunkBytes,
-            HistoryBytes = 16 * ChunkBytes,
-            HistorySource = _pages,
+            LookbackBytes = 16 * ChunkBytes,
+            LookbackSource = _pages,
         });
         _tail = new CachedTail(_cache);
     }
 
-    private HistoryRing Ring => _cache.History!;
+    private LookbackRing Ring => _cache.Lookback!;
 
     private long End => _tail.Unwritten.End;
 
     [Theory]
     [InlineData(true, 10 * ChunkBytes, 600)]
     [InlineData(false, 0, 0)]
-    public void Age_evicts_only_what_the_page_cache_has_too(bool isHistory, long usedBytes, long seconds)
+    public void Age_evicts_only_what_the_page_cache_has_too(bool isLookback, long usedBytes, long seconds)
     {
-        Write(10, isHistory);
+        Write(10, isLookback);
 
         PassSeconds(600);
 
-        Assert.Equal((usedBytes, seconds), (_cache.UsedBytes, _cache.HistorySeconds));
+        Assert.Equal((usedBytes, seconds), (_cache.UsedBytes, _cache.CachedSeconds));
     }
 
     [Fact]
     public void Appends_take_no_more_memory_than_the_buffer_and_it_grows_only_with_what_is_written()
     {
-        Write(10, isHistory: true, grows: false);
+        Write(10, isLookback: true, grows: false);
         Assert.Equal(4 * ChunkBytes, _pages.TakenBytes);
 
         PassSeconds(2);
         Assert.False(Ring.TryGrow());
 
-        Write(3, isHistory: true, grows: false);
+        Write(3, isLookback: true, grows: false);
         PassSeconds(1);
         Grow();
         Assert.Equal((4 + (2 * 3)) * ChunkBytes, _pages.TakenBytes);
     }
 
     [Fact]
-    public void History_stays_when_its_log_goes_on_through_the_page_cache_but_what_came_before_it_goes()
+    public void Lookback_stays_when_its_log_goes_on_through_the_page_cache_but_what_came_before_it_goes()
     {
-        Write(2, isHistory: false);
-        Write(3, isHistory: true);
-        Write(3, isHistory: false);
+        Write(2, isLookback: false);
+        Write(3, isLookback: true);
+        Write(3, isLookback: false);
 
         PassSeconds(600);
 
@@ -74,10 +74,10 @@ public sealed class HistoryTests
     [Fact]
     public void Each_page_is_offered_once_in_a_lap()
     {
-        Write(20, isHistory: true);
+        Write(20, isLookback: true);
         _offered.Clear();
 
-        Write(40, isHistory: true, grows: false);
+        Write(40, isLookback: true, grows: false);
 
         Assert.Equal(40, _offered.Count);
     }
@@ -91,8 +91,8 @@ public sealed class HistoryTests
         int spareChunksCount, int seconds, int offeredCount)
     {
         Ring.HoldUpTo(long.MaxValue / 2);
-        Write(20, isHistory: true);
-        Write(8, isHistory: true, grows: false);
+        Write(20, isLookback: true);
+        Write(8, isLookback: true, grows: false);
         PassSeconds(seconds);
         _offered.Clear();
 
@@ -102,23 +102,23 @@ public sealed class HistoryTests
     }
 
     [Fact]
-    public void The_oldest_history_gives_way_to_appends()
+    public void The_oldest_lookback_gives_way_to_appends()
     {
-        Write(15, isHistory: true);
+        Write(15, isLookback: true);
         PassSeconds(10);
-        Write(15, isHistory: true);
+        Write(15, isLookback: true);
 
         Assert.Equal((20 * ChunkBytes, 10 * ChunkBytes), (_cache.UsedBytes, _tail.Start));
     }
 
     [Fact]
-    public void Bytes_that_are_not_written_out_keep_to_their_own_bound_and_cost_no_history()
+    public void Bytes_that_are_not_written_out_keep_to_their_own_bound_and_cost_no_lookback()
     {
-        Write(10, isHistory: true);
+        Write(10, isLookback: true);
         var other = new CachedTail(_cache);
 
-        Assert.True(other.TryAdd(0, default, Bytes(4 * ChunkBytes, 1), isHistory: true));
-        Assert.False(other.TryAdd(4 * ChunkBytes, [1], default, isHistory: true));
+        Assert.True(other.TryAdd(0, default, Bytes(4 * ChunkBytes, 1), isLookback: true));
+        Assert.False(other.TryAdd(4 * ChunkBytes, [1], default, isLookback: true));
 
         Assert.Equal(0, _tail.Start);
     }
@@ -126,7 +126,7 @@ public sealed class HistoryTests
     [Fact]
     public void A_reader_is_sent_to_the_file_for_a_page_that_the_kernel_has_taken()
     {
-        Write(10, isHistory: true);
+        Write(10, isLookback: true);
         PageAt((3 * ChunkBytes) + PageBytes).Clear();
         var buffer = new byte[10 * ChunkBytes];
 
@@ -138,16 +138,16 @@ public sealed class HistoryTests
     [Fact]
     public void Records_of_zeros_are_not_taken_for_lost()
     {
-        Write(10, isHistory: true, value: 0);
+        Write(10, isLookback: true, value: 0);
         PassSeconds(10);
 
         Assert.Equal((0, 10 * ChunkBytes), _tail.CopyTo(0, new byte[10 * ChunkBytes]));
     }
 
     [Fact]
-    public void What_the_kernel_has_taken_no_longer_counts_as_history()
+    public void What_the_kernel_has_taken_no_longer_counts_as_lookback()
     {
-        Write(10, isHistory: true);
+        Write(10, isLookback: true);
         PassSeconds(10);
         PageAt(ChunkBytes).Clear();
         PageAt(0).Clear();
@@ -162,7 +162,7 @@ public sealed class HistoryTests
     [InlineData(false)]
     public void No_append_gets_a_page_that_the_kernel_has_taken_after_its_log_was_deleted(bool isTaken)
     {
-        Write(20, isHistory: true);
+        Write(20, isLookback: true);
         var oldest = _tail.Slice(_tail.Start, End).First;
         _tail.Clear();
         MemoryMarshal.AsMemory(oldest).Span[..(isTaken ? PageBytes : 0)].Clear();
@@ -177,8 +177,8 @@ public sealed class HistoryTests
     [Fact]
     public void Bytes_that_a_write_still_needs_are_never_offered()
     {
-        Write(2, isHistory: true);
-        Assert.True(_tail.TryAdd(End, default, Bytes(ChunkBytes + 100, 2), isHistory: true));
+        Write(2, isLookback: true);
+        Assert.True(_tail.TryAdd(End, default, Bytes(ChunkBytes + 100, 2), isLookback: true));
         _tail.MarkWritten((2 * ChunkBytes) + 100, isKept: true);
         Write(new CachedTail(_cache), 10);
         _offered.Clear();
@@ -195,7 +195,7 @@ public sealed class HistoryTests
     [InlineData(true, ChunkBytes + 100)]
     public void A_log_that_goes_on_after_a_rest_builds_on_no_lost_page(bool isTaken, long start)
     {
-        Assert.True(_tail.TryAdd(0, default, Bytes(ChunkBytes + 100, 1), isHistory: true));
+        Assert.True(_tail.TryAdd(0, default, Bytes(ChunkBytes + 100, 1), isLookback: true));
         _tail.MarkWritten(End, isKept: true, hasEnded: true);
         PageAt(ChunkBytes)[..(isTaken ? PageBytes : 0)].Clear();
 
@@ -231,11 +231,11 @@ public sealed class HistoryTests
 
     private static ReadOnlySequence<byte> Bytes(int count, byte value) => new([.. Enumerable.Repeat(value, count)]);
 
-    private static void Write(CachedTail tail, int chunksCount, bool isHistory = true, byte value = 1)
+    private static void Write(CachedTail tail, int chunksCount, bool isLookback = true, byte value = 1)
     {
         for (var i = 0; i < chunksCount; i++)
         {
-            Assert.True(tail.TryAdd(tail.Unwritten.End, default, Bytes(ChunkBytes, value), isHistory));
+            Assert.True(tail.TryAdd(tail.Unwritten.End, default, Bytes(ChunkBytes, value), isLookback));
             tail.MarkWritten(tail.Unwritten.End, isKept: true);
         }
     }
@@ -243,10 +243,10 @@ public sealed class HistoryTests
     private Span<byte> PageAt(long position) =>
         MemoryMarshal.CreateSpan(ref MemoryMarshal.GetReference(_tail.Slice(position, End).FirstSpan), PageBytes);
 
-    private void Write(int chunksCount, bool isHistory, byte value = 1, bool grows = true)
+    private void Write(int chunksCount, bool isLookback, byte value = 1, bool grows = true)
     {
         // The ring grows by what the second before has used.
-        if (isHistory && grows && _pages.TakenBytes == 0)
+        if (isLookback && grows && _pages.TakenBytes == 0)
         {
             var earlier = new CachedTail(_cache);
             Write(earlier, 10);
@@ -255,7 +255,7 @@ public sealed class HistoryTests
             Grow();
         }
 
-        Write(_tail, chunksCount, isHistory, value);
+        Write(_tail, chunksCount, isLookback, value);
     }
 
     private void Grow() => _ = Enumerable.Range(0, 100).TakeWhile(_ => Ring.TryGrow()).Count();

@@ -10,7 +10,7 @@ namespace FastLog.Storage.Gathering;
 /// An offer for each chunk would cost more CPU time than all else that the broker does with it.</para>
 /// <para>Safe for threads. Lock order: a tail's lock, then this one.</para>
 /// </summary>
-public sealed class HistoryRing
+public sealed class LookbackRing
 {
     private const int ChunkBytes = TailCache.ChunkBytes;
 
@@ -46,16 +46,16 @@ public sealed class HistoryRing
     private bool _wasUsed;
 
     /// <param name="bufferBytes">The most that is open, and also what the kernel is not offered.</param>
-    /// <param name="historyBytes">How much more there may be.</param>
+    /// <param name="lookbackBytes">How much more there may be.</param>
     /// <param name="source">Has as much memory as both.</param>
-    public HistoryRing(int bufferBytes, long historyBytes, IPageSource source)
+    public LookbackRing(int bufferBytes, long lookbackBytes, IPageSource source)
     {
         // A small buffer has smaller pages, so that it has several.
         var pageBytesMin = Math.Max(ChunkBytes, source.PageBytes);
         var pageBytes = 1 << BitOperations.Log2((uint)bufferBytes / 8);
         (_source, _pageBytes) = (source, Math.Clamp(pageBytes, pageBytesMin, AlignedMemory.HugePageBytes));
         _pagesMin = bufferBytes / _pageBytes;
-        _pagesMax = _pagesMin + (int)(historyBytes / _pageBytes);
+        _pagesMax = _pagesMin + (int)(lookbackBytes / _pageBytes);
     }
 
     /// <summary>Bytes that logs have borrowed.</summary>
@@ -76,7 +76,7 @@ public sealed class HistoryRing
         }
     }
 
-    /// <summary>Whether the appends of the next two seconds would evict history, although it may have more memory.
+    /// <summary>Whether the appends of the next two seconds would evict lookback, although it may have more memory.
     /// </summary>
     public bool WantsToGrow
     {
@@ -380,7 +380,7 @@ public sealed class HistoryRing
             Chunks =
             [
                 .. from at in Enumerable.Range(0, bytes.Length / ChunkBytes)
-                   select new Chunk(firstNumber + at, bytes.Slice(at * ChunkBytes, ChunkBytes)) { IsOfHistory = true },
+                   select new Chunk(firstNumber + at, bytes.Slice(at * ChunkBytes, ChunkBytes)) { IsOfLookback = true },
             ];
         }
 
@@ -398,7 +398,7 @@ public sealed class HistoryRing
         /// <summary>How often it stands among the newest pages. In a small ring, that can be several times.</summary>
         public int NewestCount { get; set; }
 
-        /// <summary>Whether it has bytes by which a loss would show, be they history or left by it.</summary>
+        /// <summary>Whether it has bytes by which a loss would show, be they lookback or left by it.</summary>
         public bool HasBytes => Array.Exists(Chunks, chunk => IsAtRest(chunk) && chunk.HasNotedPages);
 
         public bool HasLostBytes => Array.Exists(Chunks, chunk => IsAtRest(chunk) && chunk.HasLost(0, ChunkBytes));
