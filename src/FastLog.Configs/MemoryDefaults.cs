@@ -53,6 +53,7 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
     private const long TailCacheDivisor = 32;
     private const long TailCacheBytesPerCpu = 128 * MiB;
     private const long TailCacheBytesMax = 1024 * MiB;
+    private const long FreeBesideTailCachesBytesMax = 1024 * MiB;
 
     // A fetcher can keep one core busy. More of them mean more connections, and more answers in memory.
     private const int CpusPerFetcher = 4;
@@ -181,7 +182,7 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
         [
             (TailCacheKey, Math.Clamp(memoryBytes / TailCacheDivisor / directoriesCount, 1, wantedBytes)),
 
-            // The kernel takes lookback back when others need the memory, so it competes only with the page cache.
+            // The kernel reclaims lookback when others need the memory, so it competes only with the page cache.
             (LookbackKey, hasLookback ? memoryBytes / 2 / directoriesCount : 0),
             (FetchersKey, Math.Clamp(fetchersCount, 1, FetchersCountMax)),
         ];
@@ -199,6 +200,11 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
 
         return chosen;
     }
+
+    /// <summary>How full the heap may be for a tail cache to grow, even if its size is set. Requests cannot do without
+    /// memory, and the caches can, so they leave them half of a small heap.</summary>
+    public static long UsedHeapBytesMaxForTailCaches(long heapBytes) =>
+        heapBytes - Math.Min(heapBytes / 2, FreeBesideTailCachesBytesMax);
 
     /// <summary>Names the bounds of memory if some are set and together they exceed the heap; otherwise null.</summary>
     public static string? WhyBoundsExceed(long heapBytes, BrokerConfig config)

@@ -191,6 +191,7 @@ public sealed class LogDirectories
         FlushBackoffMs = config.FlushBackoffMs,
         CachedTailBytes = config.CachedTailBytes,
         AppendBufferBytes = config.AppendBufferBytes,
+        UsedHeapBytesMax = MemoryDefaults.UsedHeapBytesMaxForTailCaches(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes),
         LookbackBytes = config.AppendLookbackBytes,
         IsDirectWriteEnabled = config.IsDirectWriteEnabled,
         IndexCacheBytes = config.IndexCacheBytes,

@@ -121,19 +121,13 @@ public sealed partial class LogDirectory
 
     /// <summary>Says how much memory for recent records need not be offered to the kernel. For the broker's
     /// scheduler, once a second. It never waits for the disk.</summary>
-    public void HoldLookback(Func<long> readSpareBytes)
-    {
-        if (_resources.TailCache?.Lookback is { } lookback)
-        {
-            lookback.HoldUpTo(lookback.WasUsed ? readSpareBytes() : 0);
-        }
-    }
+    public void HoldLookback(Func<long> readSpareBytes) => _resources.TailCache?.HoldLookback(readSpareBytes);
 
     /// <summary>Lets the memory for recent records grow, with CPU time that nothing else needs. For the broker's
     /// scheduler, once a second.</summary>
     public void GrowLookback()
     {
-        if (_resources.TailCache?.Lookback is not { WantsToGrow: true } lookback
+        if (_resources.TailCache is not { WantsMoreLookback: true } cache
             || (_lookbackCores.WereFull(GrowthCoresShareMax) && !Disk.Device.AreRequestsScarce))
         {
             return;
@@ -143,7 +137,7 @@ public sealed partial class LogDirectory
         var (since, hasGrown) = (time.GetTimestamp(), true);
         while (hasGrown && time.GetElapsedTime(since).TotalMilliseconds < GrowthMsMax)
         {
-            hasGrown = lookback.TryGrow();
+            hasGrown = cache.TryGrowLookback();
         }
     }
 

@@ -76,7 +76,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
             OpenFiles = openFiles,
             Writeback = new Writeback(Disk, options.WritebackStepBytes, Fail),
         };
-        Disk.Device.HasLookback = _resources.TailCache?.Lookback is not null;
+        Disk.Device.HasLookback = _resources.TailCache?.HasLookback == true;
         Checkpoints = new DirectoryCheckpoints(path, _resources);
         DiskLimit = new KnownDiskLimit(new DiskLimitFile(files, path), Disk.Device);
         Kept = new KeptLogs(path, _resources);

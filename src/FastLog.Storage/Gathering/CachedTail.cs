@@ -76,10 +76,10 @@ public sealed class CachedTail(TailCache cache)
         long position, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload, bool isLookback = false)
     {
         var end = position + head.Length + payload.Length;
-        var chunk = FindOpenChunk(position, end, isLookback &= cache.Lookback is not null);
+        var chunk = FindOpenChunk(position, end, isLookback &= cache.HasLookback);
         while (chunk is null && (chunk = TryCover(position, end, isLookback, out var lack)) is null)
         {
-            if (!(lack.Ring?.TryAdvance(lack.Count) ?? cache.TryEvict()))
+            if (!cache.TryMakeRoom(lack.Count, lack.IsLookback))
             {
                 return false;
             }
@@ -203,8 +203,9 @@ public sealed class CachedTail(TailCache cache)
             }
             else if (freesChunk)
             {
-                SealBefore(hasEnded && end == _end ? _chunks.Count : IndexAt(end));
-                cache.NoteKept(this, end);
+                var sealedEnd = Math.Max(_sealedEnd, hasEnded && end == _end ? _chunks.Count : IndexAt(end));
+                cache.Seal(CollectionsMarshal.AsSpan(_chunks)[_sealedEnd..sealedEnd], this, end);
+                _sealedEnd = sealedEnd;
             }
         }
     }
@@ -295,7 +296,7 @@ public sealed class CachedTail(TailCache cache)
         }
     }
 
-    /// <returns>The end of the last chunk that has lost a page of the range; 0 for none.</returns>
+    /// <returns>The end of the last chunk that has lost a block of the range; 0 for none.</returns>
     private static long FindLostEnd(Chunk? chunk, long start, long end)
     {
         var lostEnd = 0L;
@@ -355,7 +356,7 @@ public sealed class CachedTail(TailCache cache)
     }
 
     // Gives the chunk in which the range starts.
-    private Chunk? TryCover(long start, long end, bool isLookback, out (LookbackRing? Ring, int Count) lack)
+    private Chunk? TryCover(long start, long end, bool isLookback, out (int Count, bool IsLookback) lack)
     {
         lock (_lock)
         {
@@ -363,9 +364,8 @@ public sealed class CachedTail(TailCache cache)
             var before = _chunks.Count;
             var position = before > 0 ? _chunks[^1].RunningIndex + ChunkBytes : start - (start % ChunkBytes);
             Invariant.Check((before == 0 || start == _end) && end > start, "a tail has no gap");
-            var ring = isLookback || HasLookback ? cache.Lookback : null;
-            lack = (ring, (int)((end - position + ChunkBytes - 1) / ChunkBytes));
-            if (end > position && !(ring?.TryLend(lack.Count, this, _chunks) ?? cache.TryLend(lack.Count, _chunks)))
+            lack = ((int)((end - position + ChunkBytes - 1) / ChunkBytes), isLookback || HasLookback);
+            if (end > position && !cache.TryLend(lack.Count, lack.IsLookback, this, _chunks))
             {
                 return null;
             }
@@ -399,33 +399,18 @@ public sealed class CachedTail(TailCache cache)
         if (_chunks.Count > 0 && _sealedEnd == _chunks.Count && _end % ChunkBytes != 0)
         {
             var last = _chunks[--_sealedEnd];
-            if (last.IsOfLookback)
-            {
-                cache.Lookback!.Reopen(last);
-            }
-
+            cache.Reopen(last);
             if (last.HasLost(_start - last.RunningIndex, _end - last.RunningIndex))
             {
                 Clear();
             }
             else
             {
-                last.ForgetPages();
+                last.ForgetBlocks();
             }
         }
 
         _hasEnded = false;
-    }
-
-    private void SealBefore(int index)
-    {
-        for (; _sealedEnd < index; _sealedEnd++)
-        {
-            if (_chunks[_sealedEnd].IsOfLookback)
-            {
-                cache.Lookback!.Seal(_chunks[_sealedEnd]);
-            }
-        }
     }
 
     // The first chunk is that of the start.

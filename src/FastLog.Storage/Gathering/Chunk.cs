@@ -6,62 +6,64 @@ namespace FastLog.Storage.Gathering;
 
 /// <summary>
 /// A piece of the <see cref="TailCache"/>. While it is lent, it stands for a piece of a file. The kernel may take the
-/// pages of a sealed chunk of the <see cref="LookbackRing"/>, which turns them into zeros.
+/// memory of a sealed chunk of the <see cref="LookbackRing"/>, which turns it into zeros, one block at a time.
 /// </summary>
 public sealed class Chunk : ReadOnlySequenceSegment<byte>
 {
-    // Pages are this large, or a multiple.
-    private const int PageBytes = 4096;
+    // The kernel's pages are this large, or a multiple.
+    private const int BlockBytes = IFile.BlockBytes;
 
-    // A bit for each page that had more than zeros when the chunk was sealed. Only these can be lost.
-    private volatile byte _filledPages;
+    // A bit for each block that had more than zeros when the chunk was sealed. Only these can be lost.
+    private volatile byte _filledBlocks;
 
-    public Chunk(int number, Memory<byte> bytes) => (Number, Memory) = (number, bytes);
-
-    public int Number { get; }
+    public Chunk(Memory<byte> bytes) => Memory = bytes;
 
     public Memory<byte> Bytes => MemoryMarshal.AsMemory(Memory);
 
     public Chunk? Following => (Chunk?)Next;
 
-    public bool IsOfLookback { get; init; }
+    public bool HasNotedBlocks => _filledBlocks != 0;
 
-    public bool HasNotedPages => _filledPages != 0;
+    /// <summary>Its place in the heap's part of the cache.</summary>
+    public int Number { get; init; }
 
-    // The following two belong to the ring.
+    // The following two change under the cache's lock.
     public ChunkState State { get; set; }
 
     public CachedTail? Owner { get; set; }
 
+    /// <summary>Null for a chunk in the heap.</summary>
+    internal RingPage? Page { get; init; }
+
     public void PlaceAt(long position, Chunk? before)
     {
-        (RunningIndex, Next, _filledPages) = (position, null, 0);
+        (RunningIndex, Next, _filledBlocks) = (position, null, 0);
         before?.Next = this;
     }
 
-    /// <summary>Notes what <see cref="HasLost"/> needs. To be called before the chunk is sealed.</summary>
-    public void NotePages()
+    /// <summary>Notes what <see cref="HasLost"/> needs before the chunk is sealed. The heap loses nothing.</summary>
+    public void NoteBlocks()
     {
-        var filledPages = 0;
-        for (var page = 0; page < TailCache.ChunkBytes / PageBytes; page++)
+        var filledBlocks = 0;
+        for (var block = 0; block < TailCache.ChunkBytes / BlockBytes && Page is not null; block++)
         {
-            filledPages |= IsFilled(page) ? 1 << page : 0;
+            filledBlocks |= IsFilled(block) ? 1 << block : 0;
         }
 
-        _filledPages = (byte)filledPages;
+        _filledBlocks = (byte)filledBlocks;
     }
 
     /// <summary>
-    /// Whether the kernel has taken a page in this range, which counts from the chunk's start and may exceed it. A
-    /// page that is gone stays gone. So if none is lost after a copy, the copy is right.
+    /// Whether the kernel has taken a block in this range, which counts from the chunk's start and may exceed it. A
+    /// block that is gone stays gone. So if none is lost after a copy, the copy is right.
     /// </summary>
     public bool HasLost(long start, long end)
     {
-        var filledPages = _filledPages;
-        var lastPage = (int)((Math.Min(end, TailCache.ChunkBytes) - 1) / PageBytes);
-        for (var page = (int)(Math.Max(start, 0) / PageBytes); page <= lastPage; page++)
+        var filledBlocks = _filledBlocks;
+        var lastBlock = (int)((Math.Min(end, TailCache.ChunkBytes) - 1) / BlockBytes);
+        for (var block = (int)(Math.Max(start, 0) / BlockBytes); block <= lastBlock; block++)
         {
-            if ((filledPages & (1 << page)) != 0 && !IsFilled(page))
+            if ((filledBlocks & (1 << block)) != 0 && !IsFilled(block))
             {
                 return true;
             }
@@ -70,17 +72,17 @@ public sealed class Chunk : ReadOnlySequenceSegment<byte>
         return false;
     }
 
-    /// <summary>Writes to each of its pages without changing it, so that the kernel provides and keeps it.</summary>
+    /// <summary>Writes to each block without changing it, so that the kernel provides and keeps it.</summary>
     public void TakeOfferBack()
     {
-        for (var at = 0; at < TailCache.ChunkBytes; at += PageBytes)
+        for (var at = 0; at < TailCache.ChunkBytes; at += BlockBytes)
         {
             Interlocked.Add(ref Unsafe.As<byte, int>(ref Bytes.Span[at]), 0);
         }
     }
 
     /// <summary>Its bytes are about to change, so zeros mean nothing any more.</summary>
-    public void ForgetPages() => _filledPages = 0;
+    public void ForgetBlocks() => _filledBlocks = 0;
 
-    private bool IsFilled(int page) => Memory.Span.Slice(page * PageBytes, PageBytes).ContainsAnyExcept((byte)0);
+    private bool IsFilled(int block) => Memory.Span.Slice(block * BlockBytes, BlockBytes).ContainsAnyExcept((byte)0);
 }

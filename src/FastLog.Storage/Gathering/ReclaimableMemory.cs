@@ -11,8 +11,6 @@ namespace FastLog.Storage.Gathering;
 /// </summary>
 internal sealed unsafe class ReclaimableMemory(byte* start) : IPageSource
 {
-    public int PageBytes => Environment.SystemPageSize;
-
     /// <summary>Reserves addresses. Only pages that are touched will take memory.</summary>
     /// <returns>Null if the kernel has no such range, or takes no offers, as in some sandboxes.</returns>
     public static ReclaimableMemory? TryReserve(long sizeInBytes)
@@ -50,7 +48,7 @@ internal sealed unsafe class ReclaimableMemory(byte* start) : IPageSource
     {
         fixed (byte* bytes = piece.Span)
         {
-            var mask = (nuint)PageBytes - 1;
+            var mask = (nuint)Environment.SystemPageSize - 1;
             var (first, end) = (((nuint)bytes + mask) & ~mask, ((nuint)bytes + (nuint)piece.Length) & ~mask);
             if (first < end)
             {

@@ -1,11 +1,8 @@
 namespace FastLog.Storage;
 
-/// <summary>The memory in which a log directory keeps its recent records.</summary>
+/// <summary>The memory in which a log directory keeps its lookback.</summary>
 public interface IPageSource
 {
-    /// <summary>The least that can be offered.</summary>
-    int PageBytes { get; }
-
     /// <summary>A piece of the memory. Each is asked for once.</summary>
     Memory<byte> PieceAt(long position, int sizeInBytes);
 

@@ -48,6 +48,9 @@ public sealed record LogDirectoryOptions
     /// <summary>log.append.buffer.bytes: the most memory of the tail cache; 0 writes each append at once.</summary>
     public int AppendBufferBytes { get; init; } = 64 * 1024 * 1024;
 
+    /// <summary>The tail cache grows only while the whole heap holds less than this.</summary>
+    public long UsedHeapBytesMax { get; init; } = long.MaxValue;
+
     /// <summary>log.append.history.bytes: further memory of the tail cache, which the kernel may take back.</summary>
     public long LookbackBytes { get; init; }
 

@@ -335,10 +335,10 @@ internal sealed class LogFuzz
     {
         _stand.Clock.NowMs += afterMs;
         _stand.Directory.WriteBehind();
-        var lookback = _stand.Log.Set.Store.Resources.TailCache?.Lookback;
+        var cache = _stand.Log.Set.Store.Resources.TailCache;
         for (var i = 0; i < 4; i++)
         {
-            lookback?.TryGrow();
+            cache?.TryGrowLookback();
         }
         _stand.Directory.RunWriteback();
     }

@@ -29,6 +29,10 @@ public sealed class CachedTailTests
         Assert.True(tail.TryAdd(0, [1], default));
     }
 
+    [Fact]
+    public void A_cache_takes_nothing_of_a_heap_that_is_too_full() =>
+        Assert.False(new CachedTail(new TailCache(OnePiece with { UsedHeapBytesMax = 1 })).TryAdd(0, [1], default));
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -28,8 +28,6 @@ public sealed class LookbackTests
         _tail = new CachedTail(_cache);
     }
 
-    private LookbackRing Ring => _cache.Lookback!;
-
     private long End => _tail.Unwritten.End;
 
     [Theory]
@@ -51,7 +49,7 @@ public sealed class LookbackTests
         Assert.Equal(4 * ChunkBytes, _pages.TakenBytes);
 
         PassSeconds(2);
-        Assert.False(Ring.TryGrow());
+        Assert.False(_cache.TryGrowLookback());
 
         Write(3, isLookback: true, grows: false);
         PassSeconds(1);
@@ -90,13 +88,13 @@ public sealed class LookbackTests
     public void Pages_are_held_back_only_for_a_minute_and_only_while_memory_is_to_spare(
         int spareChunksCount, int seconds, int offeredCount)
     {
-        Ring.HoldUpTo(long.MaxValue / 2);
         Write(20, isLookback: true);
+        _cache.HoldLookback(() => long.MaxValue / 2);
         Write(8, isLookback: true, grows: false);
         PassSeconds(seconds);
         _offered.Clear();
 
-        Ring.HoldUpTo(spareChunksCount * ChunkBytes);
+        _cache.HoldLookback(() => spareChunksCount * ChunkBytes);
 
         Assert.Equal(offeredCount, _offered.Count);
     }
@@ -158,6 +156,27 @@ public sealed class LookbackTests
     }
 
     [Theory]
+    [InlineData(59, 0, false)]
+    [InlineData(60, 0, true)]
+    [InlineData(1, 4, true)]
+    public void For_a_minute_after_a_loss_the_ring_grows_only_by_pages_that_it_may_hold_back(
+        int seconds, int spareChunksCount, bool grows)
+    {
+        Write(20, isLookback: true);
+        for (var i = 0; i < 16; i++)
+        {
+            PageAt(i * ChunkBytes).Clear();
+        }
+
+        PassSeconds(seconds);
+        _cache.HoldLookback(() => spareChunksCount * ChunkBytes);
+        Write(1, isLookback: true);
+        PassSeconds(1);
+
+        Assert.Equal(grows, _cache.TryGrowLookback());
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void No_append_gets_a_page_that_the_kernel_has_taken_after_its_log_was_deleted(bool isTaken)
@@ -215,7 +234,7 @@ public sealed class LookbackTests
         memory.Span.Fill(1);
 
         source.Offer(memory[..(AlignedMemory.HugePageBytes / 2)]);
-        new Chunk(0, memory[..ChunkBytes]).TakeOfferBack();
+        new Chunk(memory[..ChunkBytes]).TakeOfferBack();
         using var pinned = memory.Pin();
         unsafe
         {
@@ -258,7 +277,7 @@ public sealed class LookbackTests
         Write(_tail, chunksCount, isLookback, value);
     }
 
-    private void Grow() => _ = Enumerable.Range(0, 100).TakeWhile(_ => Ring.TryGrow()).Count();
+    private void Grow() => _ = Enumerable.Range(0, 100).TakeWhile(_ => _cache.TryGrowLookback()).Count();
 
     private void PassSeconds(int count)
     {

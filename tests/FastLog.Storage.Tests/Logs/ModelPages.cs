@@ -3,8 +3,6 @@ namespace FastLog.Storage.Tests.Logs;
 /// <summary>Memory for lookback, whose offers go to a test instead of the kernel.</summary>
 internal sealed class ModelPages(Action<Memory<byte>> offer) : IPageSource
 {
-    public int PageBytes => IFile.BlockBytes;
-
     public long TakenBytes { get; private set; }
 
     public Memory<byte> PieceAt(long position, int sizeInBytes)
