@@ -1,15 +1,19 @@
 using System.Diagnostics;
+using FastLog.Testing.Programs;
 
-namespace FastLog.Broker.Tests.Harness;
+namespace FastLog.Testing;
 
 /// <summary>Runs a test in a new process, whose heap holds nothing that other tests have left behind.</summary>
-internal static class OwnProcess
+public static class OwnProcess
 {
     private const string Variable = "FASTLOG_TEST_OWN_PROCESS";
     private const string EndMark = "The test ran to its end in its own process.";
 
     /// <summary>Starts the current test again in a new process, and runs <paramref name="body"/> only there.</summary>
-    public static async Task RunAsync(ITestOutputHelper output, Func<Task> body)
+    /// <param name="output">Gets what that process prints.</param>
+    /// <param name="body">The test.</param>
+    /// <param name="memoryLimitBytes">With this, the process runs in a <see cref="MemoryCgroup"/>.</param>
+    public static async Task RunAsync(ITestOutputHelper output, Func<Task> body, long? memoryLimitBytes = null)
     {
         if (Environment.GetEnvironmentVariable(Variable) is not null)
         {
@@ -21,14 +25,13 @@ internal static class OwnProcess
         var test = TestContext.Current.TestCase!;
         string[] arguments =
         [
-            typeof(OwnProcess).Assembly.Location, "-method", $"{test.TestClassName}.{test.TestMethodName}",
+            body.Method.Module.Assembly.Location, "-method", $"{test.TestClassName}.{test.TestMethodName}",
             "-explicit", "on", "-showLiveOutput", "-noAutoReporters", "-noColor", "-noLogo",
         ];
-        using var process = Process.Start(new ProcessStartInfo("dotnet", arguments)
-        {
-            RedirectStandardOutput = true,
-            Environment = { [Variable] = "1" },
-        })!;
+        using var group = memoryLimitBytes is { } limitBytes ? MemoryCgroup.Create(limitBytes) : null;
+        var start = group?.StartInfoOf(["dotnet", .. arguments]) ?? new ProcessStartInfo("dotnet", arguments);
+        (start.RedirectStandardOutput, start.Environment[Variable]) = (true, "1");
+        using var process = Process.Start(start)!;
         var printed = await process.StandardOutput.ReadToEndAsync();
         await process.WaitForExitAsync();
         output.WriteLine(printed);
