@@ -20,7 +20,7 @@ readonly emulator=(qemu-aarch64 -L "$work/root" -E DOTNET_EnableWriteXorExecute=
 # use what replaces them.
 readonly beyond_emulator=(-method- '*.DiskBatchTests.The_kernel_takes_syncs_*'
   -method- '*.ReadAheadTests.The_kernel_reads_nothing_ahead' -method- '*.ReadAheadTests.A_read_from_memory_*'
-  -method- '*.ReadAheadTests.Beside_commits_*' -method- '*.HistoryTests.Linux_takes_offered_pages_*')
+  -method- '*.ReadAheadTests.Beside_commits_*' -method- '*.LookbackTests.Linux_takes_offered_pages_*')
 
 unpack_libraries() {
   local deb apt=(apt-get -qq -o APT::Architecture=arm64 -o APT::Architectures=arm64 -o "APT::Sandbox::User=$(id -un)"

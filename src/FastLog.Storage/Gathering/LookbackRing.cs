@@ -34,9 +34,10 @@ internal sealed class LookbackRing
 
     public LookbackRing(int bufferBytes, long lookbackBytes, Func<long, int, Memory<byte>> pieceAt)
     {
-        // A small buffer has smaller pages, so that it has several.
+        // A small buffer has smaller pages, so that it has several. The kernel takes only whole pages of its own.
         var pageBytes = 1 << BitOperations.Log2((uint)bufferBytes / 8);
-        (_pieceAt, _pageBytes) = (pieceAt, Math.Clamp(pageBytes, TailCache.ChunkBytes, AlignedMemory.HugePageBytes));
+        var pageBytesMin = Math.Max(TailCache.ChunkBytes, Environment.SystemPageSize);
+        (_pieceAt, _pageBytes) = (pieceAt, Math.Clamp(pageBytes, pageBytesMin, AlignedMemory.HugePageBytes));
         _pagesMin = bufferBytes / _pageBytes;
         _pagesMax = _pagesMin + (int)(lookbackBytes / _pageBytes);
     }
@@ -131,7 +132,9 @@ internal sealed class LookbackRing
 
         _older.Remove(page.Place);
         _lost.Push(page);
-        _growthTick = _tick + GrowthPauseTicks;
+
+        // A host that takes pages while it has memory to spare will take the next ones too.
+        _growthTick = _tick + (GrowthPauseTicks * (_heldCount > 0 ? 10 : 1));
         return page;
     }
 }

@@ -109,12 +109,12 @@ public sealed class TailCache
 
         lock (_lock)
         {
+            // First, because a full heap can refuse it. The tail then still takes the chunks for open, and appends.
+            _kept.Enqueue((tail, end, _tick));
             foreach (var chunk in chunks)
             {
                 SetState(chunk, ChunkState.Sealed);
             }
-
-            _kept.Enqueue((tail, end, _tick));
         }
     }
 

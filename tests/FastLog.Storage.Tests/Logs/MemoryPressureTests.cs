@@ -79,7 +79,7 @@ public sealed class MemoryPressureTests(ITestOutputHelper output)
             var other = TakeMemory(OtherBytes);
             CompareAll();
             output.WriteLine($"The cache held {fullBytes / MiB} MiB, and {Cache.UsedBytes / MiB} under pressure.");
-            Assert.InRange(Cache.UsedBytes, 0, LimitBytes - OtherBytes);
+            Assert.InRange(Cache.UsedBytes, 0, Math.Min(fullBytes * 3 / 4, LimitBytes - OtherBytes));
 
             // After a minute the ring grows again, and pushes out its own pages.
             Write(3 * LapSeconds);

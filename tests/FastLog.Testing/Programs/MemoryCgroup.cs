@@ -15,7 +15,10 @@ public sealed class MemoryCgroup : IDisposable
     {
         var group = TryCreate(":memory:", "/sys/fs/cgroup/memory", "memory.limit_in_bytes", limitBytes)
             ?? TryCreate("0::", "/sys/fs/cgroup", "memory.max", limitBytes);
-        Needs.That(group is not null, "No cgroup with a memory limit can be made here. That takes Linux and root.");
+        Needs.That(
+            group is not null,
+            "No cgroup with a memory limit can be made here. That takes Linux and root, and with cgroup v2 a test "
+            + "that runs in the root cgroup.");
         return group;
     }
 
