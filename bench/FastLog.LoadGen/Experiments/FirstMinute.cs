@@ -40,8 +40,8 @@ internal static class FirstMinute
             await using var nodes = bench.NewNodes($"{Scenario.Name}-{name}-{run}", server, 3);
             nodes.ZoneKeys = keys;
             await nodes.StartAsync(plan.Settings);
-            var order = LoadOrder.OfRound(ApplicationScenarios.SteadyEvents, [nodes.As(name)], plan).Single()
-                with { Run = run, Duration = TimeSpan.FromSeconds(trial.SecondsOf(StepSeconds)) };
+            var usual = LoadOrder.OfRound(ApplicationScenarios.SteadyEvents, [nodes.As(name)], plan).Single();
+            var order = usual with { Run = run, Duration = TimeSpan.FromSeconds(trial.SecondsOf(StepSeconds)) };
             await trial.Stage.OnTopicAsync(order, async onTopic =>
             {
                 trial.Record($"{name}, first step", await trial.Stage.DriveAsync(onTopic), order.Driver);

@@ -17,7 +17,8 @@ internal sealed record Suite(string Name, IReadOnlyList<Scenario> Scenarios, int
 
     public static Suite Headline { get; } = new("headline", ProductionScenarios.Headline);
 
-    public static Suite Applications { get; } = new("applications", [.. ApplicationScenarios.All, FirstMinute.Scenario]);
+    public static Suite Applications { get; } =
+        new("applications", [.. ApplicationScenarios.All, FirstMinute.Scenario]);
 
     public static Suite Paced { get; } = new("paced", PacedScenarios.All, RunsCount: 1);
 

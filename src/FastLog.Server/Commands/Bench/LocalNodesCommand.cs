@@ -9,9 +9,9 @@ using FastLog.Storage;
 namespace FastLog.Server.Commands.Bench;
 
 /// <summary>
-/// The process that owns the nodes and the folder of <c>fastlog bench local</c>. It prints <see cref="StartedNodes"/> as
-/// one line of JSON when they are ready, and removes them when its standard input ends. It answers each line of that
-/// input, a <see cref="DiskQuestion"/>, with a line that has a <see cref="DiskLatency"/>.
+/// The process that owns the nodes and the folder of <c>fastlog bench local</c>. When they are ready, it prints
+/// <see cref="StartedNodes"/> as one line of JSON, and it removes them when its standard input ends. It answers each
+/// line of that input, a <see cref="DiskQuestion"/>, with a line that has a <see cref="DiskLatency"/>.
 /// </summary>
 internal static partial class LocalNodesCommand
 {

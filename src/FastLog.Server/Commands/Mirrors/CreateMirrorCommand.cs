@@ -53,7 +53,8 @@ internal static class CreateMirrorCommand
                 : $"mirror {name} is copying: 'fastlog mirror describe {name}' shows its progress";
             CommandOutput.Write(
                 parsed,
-                new CreatedMirror(name, plan.SourceClusterId, plan.Topics, plan.Groups, aclsCount, plan.Warnings, executes)
+                new CreatedMirror(
+                    name, plan.SourceClusterId, plan.Topics, plan.Groups, aclsCount, plan.Warnings, executes)
                 {
                     LeftOut = plan.LeftOut,
                     Notices = plan.Notices,

@@ -38,7 +38,8 @@ internal static class AutoBalanceCommand
                 moving = moving.With(layout.Partitions, layout.Sizes);
             }
 
-            CommandOutput.Write(new BalancingDocument(state, text, moving.Partitions), parsed.GetValue(json), WriteForPeople);
+            CommandOutput.Write(
+                new BalancingDocument(state, text, moving.Partitions), parsed.GetValue(json), WriteForPeople);
         });
         return command;
     }
@@ -65,5 +66,6 @@ internal static class AutoBalanceCommand
         }
     }
 
-    internal sealed record BalancingDocument(BalancingState State, string Text, IReadOnlyList<PartitionMove> Partitions);
+    internal sealed record BalancingDocument(
+        BalancingState State, string Text, IReadOnlyList<PartitionMove> Partitions);
 }
