@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Net;
+using FastLog.Network;
 
 namespace FastLog.Configs;
 

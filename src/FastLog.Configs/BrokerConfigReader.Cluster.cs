@@ -1,3 +1,5 @@
+using FastLog.Network;
+
 namespace FastLog.Configs;
 
 /// <content>The node among others.</content>

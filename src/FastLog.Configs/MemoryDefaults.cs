@@ -1,4 +1,5 @@
 using System.Globalization;
+using FastLog.Network;
 using FastLog.Security;
 
 namespace FastLog.Configs;
@@ -38,8 +39,7 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
     // Below this, the smallest buffers of sockets matter too, and count as part of their connections.
     private const long RoomyBytes = 1024 * MiB;
 
-    // What a connection holds beside the shares of TrafficShares: its objects and its smallest buffers.
-    private const long PlainConnectionBytes = 24 * KiB;
+    // What a connection counts in a node below that size.
     private const long CrampedConnectionBytes = 64 * KiB;
 
     // Most of this is OpenSSL's, and has to fit beside the heap.
@@ -163,6 +163,14 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
     public static bool CopiesLimits(string? clientId) => clientId == RestoreClientId
         || clientId?.EndsWith("|replication-target-admin", StringComparison.Ordinal) == true;
 
+    /// <summary>The shares whose total holds. A high <c>queued.max.request.bytes</c> raises that total. A low one does
+    /// not lower it, because it does not lower the number of connections either.</summary>
+    public static TrafficShares WholeSharesOf(BrokerConfig config)
+    {
+        var usualBytes = config.Values.OwnDefaults.TryGetValue(QueuedKey, out var own) ? NumberOf(own) : QueuedBytesMax;
+        return new(Math.Clamp(config.QueuedRequestBytesMax, usualBytes, long.MaxValue / 4));
+    }
+
     /// <summary>Whether it is the memory that limits connections, and not a key that somebody has set.</summary>
     public static bool LimitsConnections(BrokerConfig config) => IsChosen(config, ConnectionsKey);
 
@@ -191,7 +199,7 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
         Lower(chosen, QueuedKey, Traffic.QueuedBytes);
         var connectionBytes = config.Listeners.Any(one => one.SecurityProtocol.UsesTls()) ? TlsConnectionBytes
             : memoryBytes < RoomyBytes ? CrampedConnectionBytes
-            : PlainConnectionBytes;
+            : TrafficShares.ConnectionBytes;
         var connectionsCount = Traffic.ConnectionsBytes / connectionBytes;
         if (connectionsCount < ConnectionsCountMax)
         {

@@ -28,7 +28,14 @@ public sealed record NetworkOptions
     /// </summary>
     public long QueuedBytesMax { get; init; } = 1024L * 1024 * 1024;
 
-    /// <summary>The same bound for one connection; responses that wait to be sent count too.</summary>
+    /// <summary>What connections, requests, answers, buffers and free blocks have together.</summary>
+    public long TotalBytesMax { get; init; } = long.MaxValue;
+
+    /// <summary>The most that the connections themselves count against that total. Whoever allows more connections
+    /// than the default has the memory for them, and idle ones must not leave requests without room.</summary>
+    public long ConnectionsBytesMax { get; init; } = long.MaxValue;
+
+    /// <summary>The bound of queued bytes for one connection; responses that wait to be sent count too.</summary>
     public long ConnectionQueuedBytesMax { get; init; } = 128L * 1024 * 1024;
 
     /// <summary>How many requests of one connection may wait for their response.</summary>

@@ -92,23 +92,9 @@ public sealed partial class MemoryBoundTests
         host.Processor.OnRequest = AnswerShortly;
         var frame = TestPeer.NumberedFrame(1, frameBytes);
         var peers = await BeginManyAsync(host, frame, count: 3);
-        var connections = host.Processor.Seen.ToArray();
 
         // The second has gone ahead of the third. It gives way, unless it holds too much by then.
-        var sentBytes = 1_000;
-        for (var second = 0; second < 9; second++, sentBytes += bytesPerSecond)
-        {
-            for (var i = 0; i < peers.Length; i++)
-            {
-                _ = peers[i].SendAsync(frame.AsMemory(sentBytes, bytesPerSecond));
-                var (connection, expected) = (connections[i], sentBytes + bytesPerSecond);
-                await Until.True(
-                    () => connection.BytesReceived == expected || connection.Admission.IsWaitingForOthers,
-                    "it is read");
-            }
-
-            time.Advance(1_000);
-        }
+        var sentBytes = await TrickleAsync(host, time, peers, frame, bytesPerSecond);
 
         await Task.WhenAll(peers.Select(async peer =>
         {
@@ -139,6 +125,43 @@ public sealed partial class MemoryBoundTests
             budget.TryReserve(claim, arrivedBytes: 0, wantedBytes: 20_000);
             return claim;
         }
+    }
+
+    [Fact]
+    public async Task A_crowd_of_slow_senders_does_not_keep_the_place_of_the_newest_for_long()
+    {
+        var time = new ManualClock();
+        await using var host = new TestHost(Options with { QueuedBytesMax = 1_000, BufferBytesMax = 0 }, time);
+        host.Processor.OnRequest = AnswerShortly;
+        var frame = TestPeer.NumberedFrame(1, 60_000);
+        var crowd = await BeginManyAsync(host, frame, count: 20);
+        await TrickleAsync(host, time, crowd, frame, bytesPerSecond: 5_000);
+
+        var (peer, connection) = await host.ConnectServedAsync();
+        await peer.SendAsync(frame);
+        await Until.True(() => connection.BytesSent > 0 || connection.Admission.IsWaitingForOthers, "it has asked");
+
+        // All of the crowd that got the place in the first five seconds have given it up, and nobody has it now.
+        Assert.False(connection.Admission.Claim.IsWaiting);
+        Array.ForEach([peer, .. crowd], one => one.Dispose());
+    }
+
+    [Fact]
+    public void Slow_senders_that_give_up_their_place_exceed_the_bound_by_little()
+    {
+        const int SizeBytes = 400_000;
+        var budget = new ArrivalBudget(bytesMax: 100, requestBytesMax: 10 * SizeBytes);
+        var claims = Enumerable.Range(0, 20).Select(_ => new ArrivalBudget.Claim(() => { })).ToArray();
+
+        foreach (var claim in claims)
+        {
+            budget.Open(claim, SizeBytes, isOfNode: false);
+            budget.TryReserve(claim, arrivedBytes: 0, SizeBytes);
+            Array.ForEach(claims, budget.LetNewerPass);
+        }
+
+        // The oldest, the newest, and the two that fit into one block of the largest size.
+        Assert.Equal(4, claims.Count(claim => claim.ReservedBytes > 0));
     }
 
     [Theory]
@@ -177,5 +200,28 @@ public sealed partial class MemoryBoundTests
             budget.Open(claim, sizeBytes, isOfNode: false);
             return budget.TryReserve(claim, arrivedBytes: 0, sizeBytes);
         });
+    }
+
+    /// <summary>The clients of <see cref="BeginManyAsync"/> send on for nine seconds.</summary>
+    /// <returns>How much each has sent in all.</returns>
+    private static async Task<int> TrickleAsync(
+        TestHost host, ManualClock time, TestPeer[] peers, byte[] frame, int bytesPerSecond)
+    {
+        var (connections, sentBytes) = (host.Processor.Seen.ToArray(), 1_000);
+        for (var second = 0; second < 9; second++, sentBytes += bytesPerSecond)
+        {
+            for (var i = 0; i < peers.Length; i++)
+            {
+                _ = peers[i].SendAsync(frame.AsMemory(sentBytes, bytesPerSecond));
+                var (connection, expected) = (connections[i], sentBytes + bytesPerSecond);
+                await Until.True(
+                    () => connection.BytesReceived == expected || connection.Admission.IsWaitingForOthers,
+                    "it is read");
+            }
+
+            time.Advance(1_000);
+        }
+
+        return sentBytes;
     }
 }

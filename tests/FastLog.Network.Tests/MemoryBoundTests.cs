@@ -337,7 +337,6 @@ public sealed partial class MemoryBoundTests
     /// </summary>
     private static async Task<TestPeer[]> BlockWritesAsync(TestHost host, int frameBytes)
     {
-        const int WriteNumber = 1 << 24;
         var writes = new RequestStream { IsOfWrites = true };
         host.Processor.FindStream = (in frame) => TestPeer.ByteAt(frame, 0) == 1 ? writes : null;
         host.Processor.OnRequest = host.Processor.HoldShort;

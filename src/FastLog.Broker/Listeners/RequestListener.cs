@@ -84,10 +84,12 @@ public sealed class RequestListener : IAsyncDisposable
 
     private static NetworkOptions OptionsFrom(BrokerConfig config)
     {
-        var shares = new TrafficShares(config.QueuedRequestBytesMax);
+        var (shares, whole) = (new TrafficShares(config.QueuedRequestBytesMax), MemoryDefaults.WholeSharesOf(config));
         return new NetworkOptions
         {
             SocketRequestBytesMax = config.SocketRequestBytesMax,
+            TotalBytesMax = whole.TotalBytes,
+            ConnectionsBytesMax = whole.ConnectionsBytes,
             QueuedBytesMax = shares.QueuedBytes,
             WriteBytesMax = shares.WriteBytes,
             ConnectionQueuedBytesMax = shares.ConnectionQueuedBytes,

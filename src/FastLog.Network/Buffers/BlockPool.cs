@@ -121,17 +121,24 @@ public sealed class BlockPool : MemoryPool<byte>
         }
     }
 
-    /// <inheritdoc/>
-    protected override void Dispose(bool disposing)
+    /// <summary>Leaves free blocks to the collector until at most so many bytes are kept. Small ones go first, because
+    /// making large ones again causes full collections.</summary>
+    internal void ShrinkTo(long bytesMax)
     {
-        _disposed = true;
-        foreach (BlockStack stack in _classes)
+        for (var index = 0; index < _classes.Length && CachedBytes > bytesMax; index++)
         {
-            while (stack.TryPop(out PooledBlock? block))
+            while (CachedBytes > bytesMax && _classes[index].TryPop(out var block))
             {
                 Interlocked.Add(ref _cachedBytes, -block.Capacity);
             }
         }
+    }
+
+    /// <inheritdoc/>
+    protected override void Dispose(bool disposing)
+    {
+        _disposed = true;
+        ShrinkTo(0);
     }
 
     private static int ClassOf(int minBytes)

@@ -4,7 +4,7 @@ namespace FastLog.Network;
 /// The memory for large buffers of connections. They only save system calls, so nobody waits for one: a connection that
 /// gets none works with a small block.
 /// </summary>
-internal sealed class BufferShare(long bytesMax)
+internal sealed class BufferShare(long bytesMax, TrafficTotal total)
 {
     private long _bytes;
 
@@ -17,7 +17,7 @@ internal sealed class BufferShare(long bytesMax)
 
     public bool TryTake(long bytes)
     {
-        if (bytes > FreeBytes)
+        if (bytes > FreeBytes || !total.TryMakeRoom(bytes))
         {
             return false;
         }

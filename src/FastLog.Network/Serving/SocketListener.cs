@@ -27,7 +27,6 @@ public sealed class SocketListener : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly ITimer _sweeper;
     private readonly ITimer _stallTimer;
-    private readonly ConnectionCounts _counts = new();
     private long _lastId;
     private int _refusedHeld;
     private volatile int _kernelBytesOfEach = KernelBuffers.Unlimited;
@@ -72,7 +71,7 @@ public sealed class SocketListener : IAsyncDisposable
         [.. _listening.Select(entry => (entry.Name, entry.Acceptor.LocalEndPoint))];
 
     /// <summary>How many connections are open.</summary>
-    public int ConnectionsOpen => _counts.Open;
+    public int ConnectionsOpen => _context.Connections.Open;
 
     /// <summary>The connections that are open.</summary>
     public IEnumerable<Connection> Connections => _connections.Values.Select(entry => entry.Connection);
@@ -270,9 +269,9 @@ public sealed class SocketListener : IAsyncDisposable
     {
         var peer = socket.RemoteEndPoint;
         var limits = FindConnectionLimits?.Invoke() ?? _context.Options.ConnectionLimits;
-        var reason = _counts.TryAdd(peer.Address, limits, listenerName);
+        var reason = _context.Connections.TryAdd(peer.Address, limits, listenerName);
         var isOnTrial = reason is not null && limits.HasReserve && _context.Reserve.MayTry(peer.Address)
-            && _counts.TryAdd(peer.Address, limits, listenerName, ConnectionReserve.Count) is null;
+            && _context.Connections.TryAdd(peer.Address, limits, listenerName, ConnectionReserve.Count) is null;
         if (reason is not null && !isOnTrial)
         {
             var level = _context.NoteRefused();
@@ -292,7 +291,7 @@ public sealed class SocketListener : IAsyncDisposable
         }
         catch (SocketException e)
         {
-            _counts.Remove(peer.Address, listenerName);
+            _context.Connections.Remove(peer.Address, listenerName);
             _context.Logger.LogDebug(
                 "A client disconnected from {Listener} before its connection was set up: {Reason}",
                 listenerName,
@@ -334,7 +333,7 @@ public sealed class SocketListener : IAsyncDisposable
             _context.Logger.LogError(e, "Closing connection {Connection} failed", connection);
         }
 
-        _counts.Remove(connection.RemoteEndPoint.Address, connection.ListenerName);
+        _context.Connections.Remove(connection.RemoteEndPoint.Address, connection.ListenerName);
         _context.Counters.CountClosed();
         // Last: whoever stops the listener waits for the connections that it finds here.
         _connections.TryRemove(connection.Id, out _);
@@ -362,6 +361,13 @@ public sealed class SocketListener : IAsyncDisposable
     private void CloseStalled()
     {
         _context.Reserve.Tick();
+
+        // The shares that never ask the total may have grown, and those that have shrunk wake no arriving request.
+        if (_context.Total.TryMakeRoom(0))
+        {
+            _context.Arrivals.WakeGranted();
+        }
+
         var shortage = new Shortage(
             OfArrivals: _context.Arrivals.HasWaiters,
             OfOtherArrivals: _context.OtherArrivals.HasWaiters,

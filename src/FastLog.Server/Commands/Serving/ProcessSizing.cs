@@ -1,4 +1,5 @@
 using FastLog.Configs;
+using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Records;
 using FastLog.Security.Tls;

@@ -1,14 +1,16 @@
-namespace FastLog.Configs;
+namespace FastLog.Network;
 
 /// <summary>
-/// How a node shares out the memory that the traffic of clients can make it hold. All shares are multiples of one
-/// figure, which follows the node's memory unless <c>queued.max.request.bytes</c> sets it. MEMORY.md in FastLog.Network
-/// says what counts against each.
+/// The table of the memory that the traffic of clients can make a node hold. All shares are multiples of one figure,
+/// which follows the node's memory unless <c>queued.max.request.bytes</c> sets it. MEMORY.md says what counts against
+/// each.
 /// </summary>
-/// <param name="QueuedBytes">Requests that were taken, and their answers. Arriving requests have half as much again.
-/// </param>
+/// <param name="QueuedBytes">Requests that were taken, and their answers.</param>
 public readonly record struct TrafficShares(long QueuedBytes)
 {
+    /// <summary>What a connection holds beside the other shares: its objects and its smallest buffers.</summary>
+    public const int ConnectionBytes = 24 * 1024;
+
     /// <summary>What a pending request holds beside its bytes: its response, and the objects that wait with it.
     /// </summary>
     public const int RequestOverheadBytes = 2048;
@@ -19,16 +21,32 @@ public readonly record struct TrafficShares(long QueuedBytes)
 
     private const long MiB = 1024 * 1024;
 
+    /// <summary>What connections, requests, answers, buffers and free blocks have together. It is half of the sum of
+    /// their shares, which no load fills all at once.</summary>
+    public long TotalBytes => QueuedBytes / 2 * 7;
+
+    /// <summary>The connections themselves.</summary>
+    public long ConnectionsBytes => 2 * QueuedBytes;
+
+    /// <summary>The requests of clients that have not logged in.</summary>
+    public long LoginBytes => Math.Clamp(QueuedBytes / 4, 1, 64 * MiB);
+
+    /// <summary>Writes that are still arriving, and other requests above <see cref="OtherRequestBytesMax"/>.</summary>
+    public long ArrivingBytes => QueuedBytes / 2;
+
+    /// <summary>Fetches, commits and the like that are still arriving.</summary>
+    public long OtherArrivingBytes => QueuedBytes / 8;
+
+    /// <summary>The largest request that counts against <see cref="OtherArrivingBytes"/>.</summary>
+    public int OtherRequestBytesMax => (int)Math.Clamp(QueuedBytes / 16, MiB, int.MaxValue);
+
     /// <summary>The part of the queued bytes for writes and for the requests of nodes.</summary>
     public long WriteBytes => QueuedBytes / 4 * 3;
 
     /// <summary>The part of them that one connection may have, so that no client fills the bound alone.</summary>
     public long ConnectionQueuedBytes => Math.Clamp(QueuedBytes / 2, 1, 128 * MiB);
 
-    /// <summary>The requests of clients that have not logged in.</summary>
-    public long LoginBytes => Math.Clamp(QueuedBytes / 4, 1, 64 * MiB);
-
-    /// <summary>The large buffers in which connections receive and send.</summary>
+    /// <summary>The large buffers of connections: half for receiving, and half for sending.</summary>
     public long BufferBytes => QueuedBytes;
 
     /// <summary>The free blocks that the pool of the listeners keeps: about all that can be in use at a time. Dropping
@@ -41,10 +59,7 @@ public readonly record struct TrafficShares(long QueuedBytes)
     /// <summary>The free arrays that are kept for unpacking and repacking batches.</summary>
     public long ScratchBytes => QueuedBytes / 2;
 
-    /// <summary>The connections themselves.</summary>
-    public long ConnectionsBytes => 2 * QueuedBytes;
-
-    /// <summary>The kernel's buffers of their sockets, which lie outside of the heap.</summary>
+    /// <summary>The kernel's buffers of sockets, which lie outside of the heap.</summary>
     public long KernelBytes => 2 * QueuedBytes;
 
     /// <summary>The shares of a node with so much memory.</summary>
