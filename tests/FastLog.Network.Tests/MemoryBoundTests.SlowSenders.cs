@@ -135,15 +135,16 @@ public sealed partial class MemoryBoundTests
         host.Processor.OnRequest = AnswerShortly;
         var frame = TestPeer.NumberedFrame(1, 60_000);
         var crowd = await BeginManyAsync(host, frame, count: 20);
-        await TrickleAsync(host, time, crowd, frame, bytesPerSecond: 5_000);
+        var sentBytes = await TrickleAsync(host, time, crowd, frame, bytesPerSecond: 5_000);
+        await crowd[^1].SendAsync(frame.AsMemory(sentBytes));
+        Assert.Equal([1], await crowd[^1].ReadFrameAsync());
 
-        var (peer, connection) = await host.ConnectServedAsync();
-        await peer.SendAsync(frame);
-        await Until.True(() => connection.BytesSent > 0 || connection.Admission.IsWaitingForOthers, "it has asked");
+        // The last of the crowd had the place, and the others are too old for it. No time passes for the newcomer.
+        using var newcomer = host.Connect();
+        await newcomer.SendAsync(frame);
 
-        // All of the crowd that got the place in the first five seconds have given it up, and nobody has it now.
-        Assert.False(connection.Admission.Claim.IsWaiting);
-        Array.ForEach([peer, .. crowd], one => one.Dispose());
+        Assert.Equal([1], await newcomer.ReadFrameAsync());
+        Array.ForEach(crowd, one => one.Dispose());
     }
 
     [Fact]
