@@ -83,7 +83,7 @@ public sealed partial class MemoryBoundTests
     }
 
     [Theory]
-    [InlineData(60_000, 5_000)]
+    [InlineData(60_000, 2_000)]
     [InlineData(FrameBytes, 300_000)]
     public async Task Steady_senders_are_not_closed_however_long_others_wait(int frameBytes, int bytesPerSecond)
     {

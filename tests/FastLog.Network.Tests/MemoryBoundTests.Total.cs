@@ -11,7 +11,7 @@ public sealed partial class MemoryBoundTests
     [Fact]
     public async Task At_the_total_writes_wait_and_get_no_large_buffers_but_other_requests_go_on()
     {
-        await using var host = HostOfTotal(OfTotal, new ManualClock());
+        await using var host = HostOfWritesAndOthers(OfTotal, new ManualClock());
         var idle = await ConnectIdleAsync(host, count: 10);
         var frame = TestPeer.NumberedFrame(WriteNumber, 500_000);
 
@@ -31,7 +31,7 @@ public sealed partial class MemoryBoundTests
     public async Task A_write_goes_on_when_another_share_gives_memory_back()
     {
         var time = new ManualClock();
-        await using var host = HostOfTotal(OfTotal, time);
+        await using var host = HostOfWritesAndOthers(OfTotal, time);
         var idle = await ConnectIdleAsync(host, count: 10);
         var frame = TestPeer.NumberedFrame(WriteNumber, 20_000);
         var writers = await BeginManyAsync(host, frame, count: 3);
@@ -48,7 +48,7 @@ public sealed partial class MemoryBoundTests
     [Fact]
     public async Task Connections_beyond_their_share_leave_the_rest_of_the_total_to_requests()
     {
-        await using var host = HostOfTotal(OfTotal with { ConnectionsBytesMax = TotalBytes / 4 }, new ManualClock());
+        await using var host = HostOfWritesAndOthers(OfTotal with { ConnectionsBytesMax = TotalBytes / 4 }, new ManualClock());
         var idle = await ConnectIdleAsync(host, count: 20);
         var writers = new TestPeer[4];
 
@@ -75,7 +75,7 @@ public sealed partial class MemoryBoundTests
         Assert.Equal(3 * BlockBytes, pool.CachedBytes);
     }
 
-    private static TestHost HostOfTotal(NetworkOptions options, ManualClock time)
+    private static TestHost HostOfWritesAndOthers(NetworkOptions options, ManualClock time)
     {
         var host = new TestHost(options, time);
         var writes = new RequestStream { IsOfWrites = true };

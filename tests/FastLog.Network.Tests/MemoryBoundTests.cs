@@ -239,6 +239,40 @@ public sealed partial class MemoryBoundTests
     }
 
     [Fact]
+    public async Task A_fetch_of_a_follower_does_not_wait_behind_requests_of_clients_that_are_no_writes()
+    {
+        var options = new NetworkOptions { QueuedBytesMax = 1_000, WriteBytesMax = 750, BufferBytesMax = 0 };
+        await using var host = HostOfWritesAndOthers(options, new ManualClock());
+        var frame = TestPeer.NumberedFrame(2, 30_000);
+        var clients = await BeginManyAsync(host, frame, count: 5);
+        var (follower, connection) = await host.ConnectServedAsync();
+        Assert.True(connection.TryIntroduce(PeerKind.Node));
+
+        await follower.SendAsync(frame);
+
+        Assert.Equal([1], await follower.ReadFrameAsync());
+        Array.ForEach([follower, .. clients], one => one.Dispose());
+    }
+
+    [Fact]
+    public async Task Idle_connections_leave_half_of_the_large_blocks_for_receiving_to_busy_ones()
+    {
+        const int ReceivingBytes = 8 * BlockPool.MediumBytes;
+        await using var host = new TestHost(new() { BufferBytesMax = 2 * ReceivingBytes }, new ManualClock());
+        host.Processor.OnRequest = AnswerShortly;
+        TestPeer[] peers = [.. Enumerable.Range(0, 8).Select(_ => host.Connect())];
+
+        foreach (var peer in peers)
+        {
+            await peer.SendAsync(TestPeer.NumberedFrame(1, 50_000));
+            Assert.Equal([1], await peer.ReadFrameAsync());
+        }
+
+        await Until.True(() => host.Listener.BufferBytes <= ReceivingBytes / 2, "they keep half at most");
+        Array.ForEach(peers, one => one.Dispose());
+    }
+
+    [Fact]
     public async Task The_pool_lets_go_of_its_blocks_when_the_clients_have_left()
     {
         var time = new ManualClock();

@@ -329,7 +329,7 @@ public sealed class ArrivalBudget(long bytesMax, int requestBytesMax, TrafficTot
         public bool IsOld { get; set; }
 
         /// <summary>Whether it may get the place of the newest. That is for recent requests of fast senders.</summary>
-        public bool MayGoAhead => !IsSlow && !WasSlow && !IsOld;
+        public bool MayGoAhead => !WasSlow && !IsOld;
 
         public long ArrivedBytes { get; set; }
 
