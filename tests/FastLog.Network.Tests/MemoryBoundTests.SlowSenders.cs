@@ -91,9 +91,9 @@ public sealed partial class MemoryBoundTests
         await using var host = new TestHost(Options with { QueuedBytesMax = 1_000, BufferBytesMax = 0 }, time);
         host.Processor.OnRequest = AnswerShortly;
         var frame = TestPeer.NumberedFrame(1, frameBytes);
-        var peers = await BeginManyAsync(host, frame, count: 3);
+        var peers = await BeginManyAsync(host, frame, count: 5);
 
-        // The second has gone ahead of the third. It gives way, unless it holds too much by then.
+        // The second has gone ahead of the others. It gives way, unless it holds too much by then.
         var sentBytes = await TrickleAsync(host, time, peers, frame, bytesPerSecond);
 
         await Task.WhenAll(peers.Select(async peer =>

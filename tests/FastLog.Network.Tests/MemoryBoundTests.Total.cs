@@ -48,7 +48,8 @@ public sealed partial class MemoryBoundTests
     [Fact]
     public async Task Connections_beyond_their_share_leave_the_rest_of_the_total_to_requests()
     {
-        await using var host = HostOfWritesAndOthers(OfTotal with { ConnectionsBytesMax = TotalBytes / 4 }, new ManualClock());
+        var options = OfTotal with { ConnectionsBytesMax = TotalBytes / 4 };
+        await using var host = HostOfWritesAndOthers(options, new ManualClock());
         var idle = await ConnectIdleAsync(host, count: 20);
         var writers = new TestPeer[4];
 
