@@ -32,7 +32,7 @@ public sealed record NetworkOptions
     public long TotalBytesMax { get; init; } = long.MaxValue;
 
     /// <summary>The most that the connections themselves count against that total. Whoever allows more connections
-    /// than the default has the memory for them, and idle ones must not leave requests without room.</summary>
+    /// than the default has the memory for them, and idle ones must not leave busy ones without buffers.</summary>
     public long ConnectionsBytesMax { get; init; } = long.MaxValue;
 
     /// <summary>The bound of queued bytes for one connection; responses that wait to be sent count too.</summary>

@@ -21,9 +21,9 @@ public readonly record struct TrafficShares(long QueuedBytes)
 
     private const long MiB = 1024 * 1024;
 
-    /// <summary>What connections, requests, answers, buffers and free blocks have together. It is half of the sum of
-    /// their shares, which no load fills all at once.</summary>
-    public long TotalBytes => QueuedBytes / 2 * 7;
+    /// <summary>What connections, requests, answers, buffers and free blocks have together. The shares of
+    /// connections and requests add up to a little less, so only buffers and free blocks ever give way.</summary>
+    public long TotalBytes => 4 * QueuedBytes;
 
     /// <summary>The connections themselves.</summary>
     public long ConnectionsBytes => 2 * QueuedBytes;

@@ -8,59 +8,48 @@ public sealed partial class MemoryBoundTests
 
     private static readonly NetworkOptions OfTotal = new() { TotalBytesMax = TotalBytes, WriteBytesMax = 100_000_000 };
 
-    [Fact]
-    public async Task At_the_total_writes_wait_and_get_no_large_buffers_but_other_requests_go_on()
+    [Theory]
+    [InlineData(long.MaxValue, 0)]
+    [InlineData(TotalBytes / 4, 2 * BlockPool.MediumBytes)]
+    public async Task A_write_goes_on_at_the_total_but_gets_large_buffers_only_if_connections_leave_room(
+        long connectionsBytesMax, long bufferBytes)
     {
-        await using var host = HostOfWritesAndOthers(OfTotal, new ManualClock());
-        var idle = await ConnectIdleAsync(host, count: 10);
-        var frame = TestPeer.NumberedFrame(WriteNumber, 500_000);
+        var options = OfTotal with { ConnectionsBytesMax = connectionsBytesMax };
+        await using var host = HostOfWritesAndOthers(options, new ManualClock());
+        var idle = await ConnectIdleAsync(host, count: 20);
+        var frame = TestPeer.NumberedFrame(WriteNumber, 50_000);
 
-        var writers = await BeginManyAsync(host, frame, count: 5);
-        var (consumer, _) = await SendAllButTheEndAsync(host, TestPeer.NumberedFrame(2, 500_000));
+        var (writer, _) = await SendAllButTheEndAsync(host, frame);
 
-        Assert.Equal(0, host.Listener.BufferBytes);
-        await Task.WhenAll(writers.Select(async writer =>
-        {
-            await writer.SendAsync(frame.AsMemory(1_000));
-            Assert.Equal([1], await writer.ReadFrameAsync());
-        }));
-        Array.ForEach([consumer, .. writers, .. idle], one => one.Dispose());
+        Assert.Equal(bufferBytes, host.Listener.BufferBytes);
+        await writer.SendAsync(frame.AsMemory(^1..));
+        Assert.Equal([1], await writer.ReadFrameAsync());
+        Array.ForEach([writer, .. idle], one => one.Dispose());
     }
 
     [Fact]
-    public async Task A_write_goes_on_when_another_share_gives_memory_back()
+    public async Task Free_blocks_give_way_to_connections_that_ask_nothing()
     {
         var time = new ManualClock();
         await using var host = HostOfWritesAndOthers(OfTotal, time);
+        host.Pool.RentBlock(BlockPool.MediumBytes).Dispose();
         var idle = await ConnectIdleAsync(host, count: 10);
-        var frame = TestPeer.NumberedFrame(WriteNumber, 20_000);
-        var writers = await BeginManyAsync(host, frame, count: 3);
 
-        Array.ForEach(idle, one => one.Dispose());
-        await Until.True(() => host.Listener.ConnectionsOpen == writers.Length, "the idle clients have left");
         time.Advance(1_000);
 
-        await writers[2].SendAsync(frame.AsMemory(1_000));
-        Assert.Equal([1], await writers[2].ReadFrameAsync());
-        Array.ForEach(writers, one => one.Dispose());
+        Assert.InRange(host.Pool.CachedBytes, 0, BlockPool.MediumBytes - 1);
+        Array.ForEach(idle, one => one.Dispose());
     }
 
     [Fact]
-    public async Task Connections_beyond_their_share_leave_the_rest_of_the_total_to_requests()
+    public void The_shares_that_never_give_way_fit_into_the_total()
     {
-        var options = OfTotal with { ConnectionsBytesMax = TotalBytes / 4 };
-        await using var host = HostOfWritesAndOthers(options, new ManualClock());
-        var idle = await ConnectIdleAsync(host, count: 20);
-        var writers = new TestPeer[4];
+        var shares = TrafficShares.OfMemory(1L << 30);
 
-        for (var i = 0; i < writers.Length; i++)
-        {
-            (writers[i], var connection) =
-                await SendAllButTheEndAsync(host, TestPeer.NumberedFrame(WriteNumber, 8_000));
-            Assert.False(connection.Admission.IsWaiting);
-        }
+        var bytes = shares.ConnectionsBytes + shares.LoginBytes + shares.ArrivingBytes + shares.OtherArrivingBytes
+            + shares.QueuedBytes;
 
-        Array.ForEach([.. writers, .. idle], one => one.Dispose());
+        Assert.InRange(bytes, 0, shares.TotalBytes);
     }
 
     [Fact]

@@ -58,7 +58,7 @@ public sealed class BlockPool : MemoryPool<byte>
     public long OutstandingBytes => Interlocked.Read(ref _outstandingBytes);
 
     /// <summary>How many bytes of released blocks wait for reuse.</summary>
-    public long CachedBytes => Interlocked.Read(ref _cachedBytes);
+    public long CachedBytes => Volatile.Read(ref _cachedBytes);
 
     /// <inheritdoc/>
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1) =>

@@ -8,7 +8,7 @@ internal sealed class BufferShare(long bytesMax, TrafficTotal total)
 {
     private long _bytes;
 
-    public long Bytes => Interlocked.Read(ref _bytes);
+    public long Bytes => Volatile.Read(ref _bytes);
 
     public long FreeBytes => bytesMax - Bytes;
 

@@ -15,8 +15,7 @@ namespace FastLog.Network;
 /// </remarks>
 /// <param name="bytesMax">The bound; less than 0 for none.</param>
 /// <param name="requestBytesMax">The size of the largest request.</param>
-/// <param name="total">Must have room too for a request that stays within the bound; null if none is asked.</param>
-public sealed class ArrivalBudget(long bytesMax, int requestBytesMax, TrafficTotal? total = null)
+public sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
 {
     // Each size is a quarter of the one before it. It has two lines, except for the largest. The last is for nodes.
     private const int SizesCount = 8;
@@ -32,10 +31,10 @@ public sealed class ArrivalBudget(long bytesMax, int requestBytesMax, TrafficTot
     private int _atBoundCount;
 
     /// <summary>How much of these requests has arrived.</summary>
-    public long ArrivedBytes => Interlocked.Read(ref _arrivedBytes);
+    public long ArrivedBytes => Volatile.Read(ref _arrivedBytes);
 
     /// <summary>About what they hold. Those beyond the bound count only with what has arrived.</summary>
-    public long HeldBytes => Math.Max(Interlocked.Read(ref _reservedBytes), ArrivedBytes);
+    public long HeldBytes => Math.Max(Volatile.Read(ref _reservedBytes), ArrivedBytes);
 
     /// <summary>The size of the largest request.</summary>
     public int RequestBytesMax => requestBytesMax;
@@ -183,8 +182,7 @@ public sealed class ArrivalBudget(long bytesMax, int requestBytesMax, TrafficTot
         WakeGranted();
     }
 
-    /// <summary>Wakes the requests that have room now.</summary>
-    public void WakeGranted()
+    private void WakeGranted()
     {
         while (Volatile.Read(ref _atBoundCount) > 0 && GrantNext() is { } next)
         {
@@ -233,11 +231,6 @@ public sealed class ArrivalBudget(long bytesMax, int requestBytesMax, TrafficTot
     private bool TryGrantWithin(Claim claim)
     {
         var moreBytes = claim.WantedBytes - claim.ReservedBytes;
-        if (total?.TryMakeRoom(moreBytes) == false)
-        {
-            return false;
-        }
-
         long before;
         do
         {

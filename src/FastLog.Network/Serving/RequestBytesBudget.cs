@@ -18,7 +18,7 @@ public sealed class RequestBytesBudget(long bytesMax, long bytesFree = -1, long 
     private long _bytes;
 
     /// <summary>The bytes in flight.</summary>
-    public long Bytes => Interlocked.Read(ref _bytes);
+    public long Bytes => Volatile.Read(ref _bytes);
 
     public bool IsHalfFull => bytesMax >= 0 && Bytes >= bytesMax / 2;
 

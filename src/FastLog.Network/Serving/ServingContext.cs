@@ -24,7 +24,7 @@ internal sealed class ServingContext
         Budget = BudgetOf(options.QueuedBytesMax - options.WriteBytesMax);
         Writes = options.WriteBytesMax > 0 ? BudgetOf(options.WriteBytesMax) : null;
         LoginBudget = new(options.LoginBytesMax, BlockPool.SmallBytes + options.RequestOverheadBytes);
-        Arrivals = new(isBounded ? shares.ArrivingBytes : -1, options.SocketRequestBytesMax, Total);
+        Arrivals = new(isBounded ? shares.ArrivingBytes : -1, options.SocketRequestBytesMax);
         OtherArrivals = new(isBounded ? shares.OtherArrivingBytes : -1, shares.OtherRequestBytesMax);
         ReceiveBuffers = new(options.BufferBytesMax / 2, Total);
         SendBuffers = new(options.BufferBytesMax / 2, Total);
@@ -56,8 +56,7 @@ internal sealed class ServingContext
     /// <summary>The one of arriving writes, and of whatever is too long for <see cref="OtherArrivals"/>.</summary>
     public ArrivalBudget Arrivals { get; }
 
-    /// <summary>The one of fetches, commits, joins and the like. Blocked writes may be waiting for those, so they
-    /// never wait for the <see cref="Total"/>.</summary>
+    /// <summary>The one of fetches, commits, joins and the like. Blocked writes may be waiting for those.</summary>
     public ArrivalBudget OtherArrivals { get; }
 
     public BufferShare ReceiveBuffers { get; }

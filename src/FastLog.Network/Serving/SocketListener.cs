@@ -362,12 +362,8 @@ public sealed class SocketListener : IAsyncDisposable
     {
         _context.Reserve.Tick();
 
-        // The shares that never ask the total may have grown, and those that have shrunk wake no arriving request.
-        if (_context.Total.TryMakeRoom(0))
-        {
-            _context.Arrivals.WakeGranted();
-        }
-
+        // Requests and connections may have grown without a buffer that asked for room.
+        _context.Total.DropFreeBlocks();
         var shortage = new Shortage(
             OfArrivals: _context.Arrivals.HasWaiters,
             OfOtherArrivals: _context.OtherArrivals.HasWaiters,
