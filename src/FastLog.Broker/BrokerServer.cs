@@ -9,6 +9,7 @@ using FastLog.Broker.Loggers;
 using FastLog.Broker.Memory;
 using FastLog.Broker.Mirrors;
 using FastLog.Broker.Nodes;
+using FastLog.Broker.Proxying;
 using FastLog.Broker.Requests;
 using FastLog.Broker.Schemas;
 using FastLog.Cluster;
@@ -132,6 +133,9 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
 
     /// <summary>What the syncs of mirrors use; null on a node that is only a controller.</summary>
     public SyncAccess? Syncs => _clients?.Syncs;
+
+    /// <summary>What the REST proxy uses; null on a node that is only a controller.</summary>
+    public ProxyAccess? Proxy => _clients?.Proxy;
 
     /// <summary>The certificates of <c>http.listeners</c>; null without an HTTPS address.</summary>
     public TlsServerChannels? HttpTls => _channels.Of(HttpEndPoint.ListenerName) as TlsServerChannels;

@@ -8,9 +8,8 @@ internal sealed partial class BrokerConfigReader
 {
     private const string ClientAuth = "ssl.client.auth";
 
-    private Dictionary<string, TlsServerOptions> ListenerTls(BrokerListeners listeners, List<HttpEndPoint> registry) =>
-        listeners.Opened.Concat(listeners.OfController).Concat(EncryptedRegistry(registry, listeners))
-            .Concat(HttpEndPoint.Encrypted(_values))
+    private Dictionary<string, TlsServerOptions> ListenerTls(BrokerListeners listeners, Listener[] overHttps) =>
+        listeners.Opened.Concat(listeners.OfController).Concat(overHttps)
             .Where(listener => listener.SecurityProtocol.UsesTls())
             .DistinctBy(listener => listener.Name)
             .ToDictionary(listener => listener.Name, listener => TlsOf(listener, listeners));

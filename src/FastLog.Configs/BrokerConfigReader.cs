@@ -65,11 +65,15 @@ internal sealed partial class BrokerConfigReader
         var isQuorumOfOne = roles.IsQuorumOfOne(listeners, machineHostName);
         roles.CheckListeners(listeners, isQuorumOfOne);
         _isAlone = isQuorumOfOne && listeners.OfController.Count == 0;
-        var registry = SchemaRegistryListeners(roles.IsBroker);
-        new UnspokenProtection(_values, listeners, roles.IsBroker)
-        {
-            HasEncryptedRegistry = registry.Exists(endPoint => endPoint.UsesTls),
-        }.Check(warnings);
+        var registry = EndPointsOfBroker("schema.registry.listeners", roles.IsBroker);
+        var proxy = EndPointsOfBroker("rest.proxy.listeners", roles.IsBroker);
+        Listener[] overHttps =
+        [
+            .. Encrypted(BrokerConfig.SchemaRegistryListenerName, registry, listeners),
+            .. Encrypted(BrokerConfig.RestProxyListenerName, proxy, listeners),
+            .. HttpEndPoint.Encrypted(_values),
+        ];
+        new UnspokenProtection(_values, listeners, roles.IsBroker) { OverHttps = overHttps }.Check(warnings);
         WarnOfRoles(roles, warnings);
         WarnOfClientCertificates(listeners, warnings);
         var overrides = PerIpOverrides.Read(_values);
@@ -89,6 +93,7 @@ internal sealed partial class BrokerConfigReader
             HttpConsoleMode = _values.IsSet("http.console") ? _values.Get("http.console").Value?.Trim() : null,
             HttpConsoleHosts = (IReadOnlyList<string>)Read("http.console.hosts"),
             SchemaRegistryListeners = registry,
+            RestProxyListeners = proxy,
             AreMetricsAnonymous = Flag("http.metrics.anonymous"),
             HasKafkaMetricNames = Flag("metrics.kafka.names.enable"),
             LogsJson = Read("logger.format") is "json",
@@ -202,7 +207,7 @@ internal sealed partial class BrokerConfigReader
             AdvertisedControllerListeners = listeners.AdvertisedOfController,
             ControllerListenerName = listeners.ControllerNames.Count > 0 ? listeners.ControllerNames[0] : null,
             InterBrokerListenerName = listeners.InterBrokerName,
-            ListenerTls = ListenerTls(listeners, registry),
+            ListenerTls = ListenerTls(listeners, overHttps),
             SaslListeners = SaslListeners(listeners),
             DelegationTokens = DelegationTokens(),
             Replication = Replication(listeners, roles.IsBroker),

@@ -19,8 +19,8 @@ internal sealed class UnspokenProtection(BrokerConfigValues values, BrokerListen
 
     private readonly ListenerPlan _plan = new(name => values.Get(name).Value);
 
-    /// <summary>Whether the schema registry speaks TLS.</summary>
-    public bool HasEncryptedRegistry { get; init; }
+    /// <summary>The HTTP endpoints that speak TLS.</summary>
+    public required IReadOnlyList<Listener> OverHttps { get; init; }
 
     /// <exception cref="ConfigException">Keys ask for what nothing speaks; the message names them.</exception>
     public void Check(List<string> warnings)
@@ -36,14 +36,9 @@ internal sealed class UnspokenProtection(BrokerConfigValues values, BrokerListen
         ConfigDefinition[] keys, Func<SecurityProtocol, bool> speaks, string what, string name, List<string> warnings)
     {
         List<string> speakers = [.. _plan.Used.Where(one => listeners.FindProtocol(one) is { } its && speaks(its))];
-        if (HasEncryptedRegistry && speaks(SecurityProtocol.Ssl))
+        if (speaks(SecurityProtocol.Ssl))
         {
-            speakers.Add(BrokerConfig.SchemaRegistryListenerName);
-        }
-
-        if (HttpEndPoint.Encrypted(values).Any() && speaks(SecurityProtocol.Ssl))
-        {
-            speakers.Add(HttpEndPoint.ListenerName);
+            speakers.AddRange(OverHttps.Select(listener => listener.Name));
         }
 
         var unheard = (
@@ -79,7 +74,8 @@ internal sealed class UnspokenProtection(BrokerConfigValues values, BrokerListen
 
     // A name that has no protocol may be a misspelt one of this node.
     private bool IsOfOtherNodes(string key) =>
-        (!isBroker && IsOf(key, BrokerConfig.SchemaRegistryListenerName))
+        (!isBroker
+            && (IsOf(key, BrokerConfig.SchemaRegistryListenerName) || IsOf(key, BrokerConfig.RestProxyListenerName)))
         || (values.IsSet("listener.security.protocol.map")
             && _plan.Named.Except(_plan.Used).Any(name => IsOf(key, name)));
 }

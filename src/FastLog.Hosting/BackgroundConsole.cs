@@ -85,7 +85,7 @@ internal sealed class BackgroundConsole : IAsyncDisposable
         };
         foreach (var endPoint in EndPoints)
         {
-            var scheme = _sockets.UsesTls(endPoint) ? "https" : "http";
+            var scheme = _sockets.SchemeOf(endPoint);
             _log.LogInformation("Metrics on {Scheme}://{EndPoint}/metrics", scheme, endPoint);
             if (!node.IsOff && _config.IsBroker)
             {

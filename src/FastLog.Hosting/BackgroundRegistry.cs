@@ -1,5 +1,6 @@
 using System.Net;
 using FastLog.Broker;
+using FastLog.Broker.Authorization;
 using FastLog.Broker.Schemas;
 using FastLog.Configs;
 using FastLog.Http;
@@ -30,19 +31,8 @@ internal sealed class BackgroundRegistry(BrokerConfig config, NodeHostOptions op
 
     /// <summary>Takes the addresses of schema.registry.listeners.</summary>
     /// <exception cref="IOException">One cannot be bound.</exception>
-    public void Bind()
-    {
-        try
-        {
-            _sockets = config.SchemaRegistryListeners.Count > 0
-                ? HttpSockets.Listen(config.SchemaRegistryListeners)
-                : null;
-        }
-        catch (IOException failure)
-        {
-            throw new IOException($"schema.registry.listeners: {failure.Message}", failure);
-        }
-    }
+    public void Bind() =>
+        _sockets = HttpSockets.ListenIfAny("schema.registry.listeners", config.SchemaRegistryListeners);
 
     /// <summary>Validates for the broker from now on, and begins to serve in the background.</summary>
     public void Start(BrokerServer server, ILogger log)
@@ -57,8 +47,8 @@ internal sealed class BackgroundRegistry(BrokerConfig config, NodeHostOptions op
         }
     }
 
-    /// <summary>Lets the broker itself read schemas, whether or not it has addresses for the registry.</summary>
-    public HttpMessageHandler ReadInProcess(BrokerServer server) => RegistryOf(server).ReadInProcess();
+    /// <summary>Lets the broker ask as that user, whether or not it has addresses for the registry.</summary>
+    public HttpMessageHandler AskInProcess(BrokerServer server, HttpUser user) => RegistryOf(server).AskInProcess(user);
 
     /// <summary>Ends it at once. To be called before the broker ends.</summary>
     public async ValueTask DisposeAsync()
@@ -83,10 +73,8 @@ internal sealed class BackgroundRegistry(BrokerConfig config, NodeHostOptions op
         var address = bound.Address.Equals(IPAddress.Any) ? IPAddress.Loopback
             : bound.Address.Equals(IPAddress.IPv6Any) ? IPAddress.IPv6Loopback
             : bound.Address;
-        return new Uri($"{SchemeOf(sockets, bound)}://{new IPEndPoint(address, bound.Port)}/");
+        return new Uri($"{sockets.SchemeOf(bound)}://{new IPEndPoint(address, bound.Port)}/");
     }
-
-    private static string SchemeOf(HttpSockets sockets, IPEndPoint bound) => sockets.UsesTls(bound) ? "https" : "http";
 
     private void Serve(BrokerServer server, RegistryAccess access, HttpSockets sockets, ILogger log)
     {
@@ -96,7 +84,7 @@ internal sealed class BackgroundRegistry(BrokerConfig config, NodeHostOptions op
         OwnClient = (Url, handler);
         foreach (var endPoint in sockets.EndPoints)
         {
-            log.LogInformation("Schema registry on {Scheme}://{EndPoint}/", SchemeOf(sockets, endPoint), endPoint);
+            log.LogInformation("Schema registry on {Scheme}://{EndPoint}/", sockets.SchemeOf(endPoint), endPoint);
         }
 
         _serving = Task.Run(() => RegistryOf(server).ServeAsync(sockets));

@@ -58,8 +58,7 @@ internal sealed class ListenerHosts(ILogger log, TimeProvider time)
         [
             .. config.Listeners.Select(listener => listener.Host),
             .. config.ControllerListeners.Select(listener => listener.Host),
-            .. config.HttpListeners.Select(listener => listener.Host),
-            .. config.SchemaRegistryListeners.Select(listener => listener.Host),
+            .. config.AllHttpListeners.Select(listener => listener.Host),
         ];
         hosts.RemoveWhere(host => host is "" or "localhost" || IPAddress.TryParse(host, out _));
         return hosts;

@@ -22,6 +22,7 @@ public sealed class NodeHost : IAsyncDisposable
 
     private readonly BackgroundConsole _console;
     private readonly BackgroundRegistry _registry;
+    private readonly BackgroundProxy _proxy;
     private readonly BackgroundBalancing _balancing;
     private readonly BackgroundMirrors _mirrors;
     private readonly BackgroundTables _tables;
@@ -32,6 +33,7 @@ public sealed class NodeHost : IAsyncDisposable
         BrokerServer server,
         BackgroundConsole console,
         BackgroundRegistry registry,
+        BackgroundProxy proxy,
         BackgroundTables tables,
         NodeHostOptions options)
     {
@@ -39,6 +41,7 @@ public sealed class NodeHost : IAsyncDisposable
         Server = server;
         _console = console;
         _registry = registry;
+        _proxy = proxy;
         _tables = tables;
         _balancing = new BackgroundBalancing(server.Node, options.Loggers, options.Time);
         _mirrors = new BackgroundMirrors(server, options.Loggers, options.Time);
@@ -64,6 +67,9 @@ public sealed class NodeHost : IAsyncDisposable
 
     /// <summary>Where a client on this machine finds the schema registry; null when it is off.</summary>
     public Uri? SchemaRegistryUrl => _registry.Url;
+
+    /// <summary>Where the REST proxy listens; empty when it is off.</summary>
+    public IReadOnlyList<IPEndPoint> RestProxyEndPoints => _proxy.EndPoints;
 
     /// <summary>Completes with the reason when the node cannot go on, as when its last disk has failed.</summary>
     public Task<string> Failed => Server.Failed;
@@ -106,22 +112,26 @@ public sealed class NodeHost : IAsyncDisposable
         await new ListenerHosts(log, options.Time).WaitAsync(config, cancellationToken).ConfigureAwait(false);
         var console = BackgroundConsole.Bind(config, log);
         var registry = new BackgroundRegistry(config, options);
+        var proxy = new BackgroundProxy(config, options);
         BrokerServer? server = null;
         try
         {
             registry.Bind();
+            proxy.Bind();
             var heapBytes = options.HeapBytes ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
             server = await BrokerServer
                 .StartAsync(config, options.Files, options.Loggers, options.Time, heapBytes, cancellationToken)
                 .ConfigureAwait(false);
             server.Capacity?.ReadHost = new LinuxHost(KernelFiles.Real).Knowing(NodeSample.PathsOf(server.Node)).Read;
             registry.Start(server, log);
+            await proxy.StartAsync(server, registry, log).ConfigureAwait(false);
             var tables = new BackgroundTables(server, registry, options);
             console.Start(server, registry, tables, options);
-            return new NodeHost(config, server, console, registry, tables, options);
+            return new NodeHost(config, server, console, registry, proxy, tables, options);
         }
         catch
         {
+            await proxy.DisposeAsync().ConfigureAwait(false);
             await console.DisposeAsync().ConfigureAwait(false);
             await registry.DisposeAsync().ConfigureAwait(false);
             if (server is not null)
@@ -143,6 +153,7 @@ public sealed class NodeHost : IAsyncDisposable
     {
         await using (Server.ConfigureAwait(false))
         {
+            await _proxy.DisposeAsync().ConfigureAwait(false);
             await _tables.DisposeAsync().ConfigureAwait(false);
             await _mirrors.DisposeAsync().ConfigureAwait(false);
             await _balancing.DisposeAsync().ConfigureAwait(false);

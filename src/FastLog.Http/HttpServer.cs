@@ -34,7 +34,12 @@ public sealed class HttpServer : IAsyncDisposable
             });
         }
 
-        var transport = new SocketTransportOptions { CreateBoundListenSocket = sockets.Find, IOQueueCount = 1 };
+        var transport = new SocketTransportOptions
+        {
+            CreateBoundListenSocket = sockets.Find,
+            IOQueueCount = 1,
+            MaxReadBufferSize = options.Limits.MaxRequestBufferSize,
+        };
         _kestrel = new KestrelServer(
             Options.Create(options),
             new SocketTransportFactory(Options.Create(transport), NullLoggerFactory.Instance),
@@ -44,6 +49,9 @@ public sealed class HttpServer : IAsyncDisposable
     /// <summary>Hands every request to an application from now on.</summary>
     public Task StartAsync(IHttpApplication<IFeatureCollection> application) =>
         _kestrel.StartAsync(application, CancellationToken.None);
+
+    /// <summary>Takes no further request, and answers those under way until the token is cancelled.</summary>
+    public Task StopAsync(CancellationToken cancellationToken) => _kestrel.StopAsync(cancellationToken);
 
     /// <summary>Ends at once, and cuts what is under way.</summary>
     public async ValueTask DisposeAsync()

@@ -50,6 +50,23 @@ public sealed class HttpSockets(IEnumerable<Socket> listening) : IDisposable
         return bound;
     }
 
+    /// <summary>The same for the addresses of a key, which the message names; null if there are none.</summary>
+    /// <exception cref="IOException">One cannot be bound.</exception>
+    public static HttpSockets? ListenIfAny(string key, IReadOnlyList<HttpEndPoint> endPoints)
+    {
+        try
+        {
+            return endPoints.Count > 0 ? Listen(endPoints) : null;
+        }
+        catch (IOException failure)
+        {
+            throw new IOException($"{key}: {failure.Message}", failure);
+        }
+    }
+
+    /// <summary>How the URL of one of the addresses begins: http or https.</summary>
+    public string SchemeOf(IPEndPoint endPoint) => UsesTls(endPoint) ? "https" : "http";
+
     /// <summary>Whether one of the addresses speaks TLS.</summary>
     public bool UsesTls(IPEndPoint endPoint) => _encrypted.Contains(endPoint);
 

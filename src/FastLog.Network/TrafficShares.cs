@@ -59,6 +59,18 @@ public readonly record struct TrafficShares(long QueuedBytes)
     /// <summary>The free arrays that are kept for unpacking and repacking batches.</summary>
     public long ScratchBytes => QueuedBytes / 2;
 
+    /// <summary>The connections of the REST proxy.</summary>
+    public long ProxyConnectionsBytes => QueuedBytes;
+
+    /// <summary>The bodies that are arriving at the REST proxy.</summary>
+    public long ProxyArrivingBytes => QueuedBytes / 8;
+
+    /// <summary>The largest such body. It always holds a record of the usual limit, in base64.</summary>
+    public int ProxyBodyBytesMax => (int)Math.Clamp(QueuedBytes / 16, 3 * MiB / 2, 16 * MiB);
+
+    /// <summary>The records that the REST proxy holds for brokers. Those for its readers have as much again.</summary>
+    public long ProxyRecordsBytes => QueuedBytes / 4;
+
     /// <summary>The kernel's buffers of sockets, which lie outside of the heap.</summary>
     public long KernelBytes => 2 * QueuedBytes;
 

@@ -1,3 +1,5 @@
+using FastLog.Schemas;
+
 namespace FastLog.Registry;
 
 /// <summary>Confluent's error codes. The first three digits are the HTTP status.</summary>
@@ -43,6 +45,14 @@ internal sealed class RegistryException(RegistryError error, string message) : E
     public RegistryError Error => error;
 
     public int Status => (int)error < 1000 ? (int)error : (int)error / 100;
+
+    /// <summary>The refusal that a route's exception stands for; null if it is a fault of the registry.</summary>
+    public static RegistryException? Of(Exception failure) => failure switch
+    {
+        SchemaTooLargeException => new(RegistryError.TooLarge, failure.Message),
+        SchemaException => new(RegistryError.InvalidSchema, $"Invalid schema: {failure.Message}"),
+        _ => failure as RegistryException,
+    };
 
     public static RegistryException NoSubject(string subject) =>
         new(RegistryError.SubjectNotFound, $"Subject '{subject}' not found.");

@@ -1,4 +1,5 @@
 using FastLog.Broker;
+using FastLog.Broker.Authorization;
 using FastLog.Broker.Schemas;
 using FastLog.Configs;
 using FastLog.Http;
@@ -90,8 +91,8 @@ public sealed class SchemaRegistry : IAsyncDisposable
         _metrics?.Dispose();
     }
 
-    /// <inheritdoc cref="InProcessReads"/>
-    public HttpMessageHandler ReadInProcess() => new InProcessReads(_store, _broker.Topic);
+    /// <inheritdoc cref="InProcessCalls"/>
+    public HttpMessageHandler AskInProcess(HttpUser user) => new InProcessCalls(_store, _broker.Topic, user, _logger);
 
     // A missing leader has its own check, and a leader of an older release must not hold up a rolling upgrade.
     private static bool IsUnreadable(ErrorCode error) => error

@@ -12,6 +12,7 @@ internal static class LoginApis
     [
         Api.OfAllNodes(ApiKey.SaslHandshake, Nothing, _ => new SaslHandshakeHandler()),
         Api.OfAllNodes(ApiKey.SaslAuthenticate, Nothing, _ => new SaslAuthenticateHandler()),
+        Api.OfBrokers(ApiKey.ActFor, Whole(ClusterAction), _ => new ActForHandler()),
         Api.OfAllNodes(
             ApiKey.DescribeUserScramCredentials,
             Whole(Describe),

@@ -23,6 +23,9 @@ public sealed class Logins(Func<BrokerConfig> config, MetadataUsers users, ILogg
     /// <summary>Whom the metadata knows.</summary>
     public MetadataUsers Users => users;
 
+    /// <summary>The checks of the passwords that come over HTTP.</summary>
+    internal PasswordChecks Passwords { get; } = new(time);
+
     /// <summary>The connections that end with their users or tokens.</summary>
     public LoggedInConnections Connections { get; } = new(config, users, time);
 

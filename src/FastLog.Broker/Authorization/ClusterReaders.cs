@@ -61,7 +61,7 @@ public sealed class ClusterReaders(
         var isNamed = name is not null || certificate is not null;
         var principal = !isNamed ? Anonymous
             : name is null ? PrincipalOf(certificate!, HttpEndPoint.ListenerName)
-            : await CheckPasswordAsync(name, password).ConfigureAwait(false) is null ? null
+            : await CheckPasswordAsync(name, password, address).ConfigureAwait(false) is null ? null
             : KafkaPrincipal.User(name);
         if (principal is null)
         {
@@ -80,7 +80,7 @@ public sealed class ClusterReaders(
     /// <returns>Null when he must say who he is, or his password is wrong.</returns>
     public Task<HttpUser?> IdentifyAsync(
         string listenerName, string? name, string password, X509Certificate2? certificate, IPAddress address) =>
-        FindUserAsync(listenerName, name, user => CheckPasswordAsync(user, password), certificate, address);
+        FindUserAsync(listenerName, name, user => CheckPasswordAsync(user, password, address), certificate, address);
 
     /// <summary>Finds out who asks, by something that was made from his <see cref="HttpUser.Secret"/>.</summary>
     /// <returns>Null unless the proof fits one of the passwords that he has now.</returns>
@@ -139,7 +139,7 @@ public sealed class ClusterReaders(
         config().ListenerTls[listenerName].PrincipalMappingRules.PrincipalOf(certificate);
 
     /// <returns>What is stored of the password, or null if it is wrong.</returns>
-    private Task<byte[]?> CheckPasswordAsync(string name, string password)
+    private async Task<byte[]?> CheckPasswordAsync(string name, string password, IPAddress address)
     {
         // All are asked, so that the time does not tell where a name is known.
         byte[]? plain = null;
@@ -150,7 +150,16 @@ public sealed class ClusterReaders(
 
         // Read after the check, this could be the key of a password that has just replaced the given one.
         var scram = ScramKeyOf(name);
-        return DelayFailureAsync(logins.Users.Check(name, password) is null ? plain : scram ?? plain);
+        var secret = await logins.Passwords
+            .CheckAsync(name, password, [(byte)(plain is null ? 0 : 1), .. plain ?? [], .. scram ?? []], address, Hash)
+            .ConfigureAwait(false);
+        return await DelayFailureAsync(secret).ConfigureAwait(false);
+
+        // The user may have got another password while this check waited for its turn.
+        byte[]? Hash() =>
+            logins.Users.Check(name, password) is not null && ScramKeyOf(name).AsSpan().SequenceEqual(scram)
+                ? scram
+                : plain;
     }
 
     private Task<byte[]?> CheckProofAsync(string name, Func<byte[], bool> fits) => DelayFailureAsync(

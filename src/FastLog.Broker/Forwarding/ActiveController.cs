@@ -133,8 +133,9 @@ public sealed class ActiveController(LocalController local, IControllerChannel c
             }
 
             var header = context.Header with { ApiVersion = forwarded };
-            var envelope = Envelopes.Wrap(
-                request, header, context.Principal, context.Connection.RemoteEndPoint.Address);
+            var address = (context.Connection.State as ConnectionState)?.Guest?.Address
+                ?? context.Connection.RemoteEndPoint.Address;
+            var envelope = Envelopes.Wrap(request, header, context.Principal, address);
             var answer = await channel.SendAsync(envelope, timeout, stopping).ConfigureAwait(false);
             return answer switch
             {

@@ -14,6 +14,7 @@ using FastLog.Broker.Memory;
 using FastLog.Broker.Mirrors;
 using FastLog.Broker.Nodes;
 using FastLog.Broker.Producers;
+using FastLog.Broker.Proxying;
 using FastLog.Broker.Quotas;
 using FastLog.Broker.Racks;
 using FastLog.Broker.Requests;
@@ -82,6 +83,7 @@ public sealed class ClientService : NodeService, IAsyncDisposable
             WhenKnownAsync = controller.WhenKnownAsync,
         };
         Syncs = new SyncAccess(this);
+        Proxy = new ProxyAccess(this, channels);
         Wheel = new TimerWheel(time);
         ProducerIds = new ProducerIds(node.NodeId, () => node.BrokerEpoch, node.Channel);
         Telemetry = new ClientMetricsReceiver(view, config.TelemetryBytesMax, time);
@@ -177,6 +179,9 @@ public sealed class ClientService : NodeService, IAsyncDisposable
 
     /// <summary>What the syncs of mirrors use.</summary>
     public SyncAccess Syncs { get; }
+
+    /// <summary>What the REST proxy uses.</summary>
+    public ProxyAccess Proxy { get; }
 
     /// <summary>The deadlines of requests that wait.</summary>
     public TimerWheel Wheel { get; }

@@ -43,6 +43,7 @@ public sealed class ClientQuotas
     public static bool AreNotFor(ConnectionState state, in RequestHeader header) => (ApiKey)header.ApiKey switch
     {
         ApiKey.ApiVersions or ApiKey.SaslHandshake or ApiKey.SaslAuthenticate or ApiKey.WriteTxnMarkers => true,
+        ApiKey.ActFor => true,
         ApiKey.AddPartitionsToTxn => header.ApiVersion >= AddPartitionsByBrokersVersionMin,
         _ => state.Gate is { Principal: null },
     };
@@ -65,8 +66,7 @@ public sealed class ClientQuotas
             // Muted here as well: with acks=0 there is no answer.
             var nowMs = NowMs;
             produce.Meter.Add(bytes, nowMs);
-            context.Connection.Mute(
-                TimeSpan.FromMilliseconds(Throttle(produce.Meter, produce.Meter.WaitMs(produce.PerSecond, nowMs))));
+            Mute(context, Throttle(produce.Meter, produce.Meter.WaitMs(produce.PerSecond, nowMs)));
         }
 
         if (meters.Request is not { } request)
@@ -151,7 +151,7 @@ public sealed class ClientQuotas
         if (waitMs > 0)
         {
             answer.ThrottleTimeMs = waitMs;
-            context.Connection.Mute(TimeSpan.FromMilliseconds(waitMs));
+            Mute(context, waitMs);
         }
     }
 
@@ -174,6 +174,15 @@ public sealed class ClientQuotas
         }
 
         return wholeMs;
+    }
+
+    // A REST proxy makes its caller wait itself, and meanwhile uses the connection for other callers.
+    private static void Mute(in RequestContext context, int waitMs)
+    {
+        if (context.State.Guest is null)
+        {
+            context.Connection.Mute(TimeSpan.FromMilliseconds(waitMs));
+        }
     }
 
     private static int Bound(double waitMs) => (int)Math.Min(int.MaxValue, Math.Ceiling(waitMs));

@@ -65,7 +65,10 @@ public sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princip
     public long BatchesBytes { get; set; }
 
     /// <summary>Who sends the requests. Whatever authenticates the client by requests (SASL) sets it.</summary>
-    public KafkaPrincipal Principal { get; set; } = principal;
+    public KafkaPrincipal Principal { get => Guest?.Who.Principal ?? field; set; } = principal;
+
+    /// <summary>Whom the client acts for; null unless it is a REST proxy. A renewed login does not change it.</summary>
+    internal Guest? Guest { get; set; }
 
     /// <summary>Knows whether he may; null when everybody may do everything.</summary>
     public AccessControl? Access => access;
@@ -148,9 +151,14 @@ public sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princip
         : _room = new ClientRoom(Budget, Principal, clientId, AddressOf(connection));
 
     /// <summary>The client's address.</summary>
-    public string AddressOf(Connection connection) => _address ??= ClientHost.Of(connection.RemoteEndPoint.Address);
+    public string AddressOf(Connection connection) =>
+        Guest?.Who.Host ?? (_address ??= ClientHost.Of(connection.RemoteEndPoint.Address));
 
     /// <summary>The client's address after a slash, which is how Java, and thus Kafka, writes an address without a host
     /// name.</summary>
-    public string HostOf(Connection connection) => _host ??= "/" + AddressOf(connection);
+    public string HostOf(Connection connection) =>
+        Guest is null ? _host ??= "/" + AddressOf(connection) : "/" + AddressOf(connection);
+
+    /// <summary>Whether the node itself asks, in its own name.</summary>
+    public bool IsOwn(Connection connection) => connection.IsInProcess && Guest is null;
 }

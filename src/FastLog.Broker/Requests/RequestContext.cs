@@ -33,7 +33,8 @@ public readonly struct RequestContext(Connection connection, RequestHeader heade
         _forwarded?.Requester ?? new Requester(State.Principal, State.AddressOf(Connection));
 
     /// <summary>Whom the history names for what the request changes. A node that asks itself has no address.</summary>
-    internal Author Author => Connection is { IsInProcess: true } || Requester.Host.Length == 0
+    internal Author Author => (Connection is { IsInProcess: true } && State.IsOwn(Connection))
+        || Requester.Host.Length == 0
         ? Author.OfNode(Header.ClientId ?? "")
         : new(Principal.ToString(), Requester.Host, Header.ClientId ?? "");
 

@@ -7,6 +7,7 @@ using FastLog.Broker.Producers;
 using FastLog.Broker.Quotas;
 using FastLog.Broker.Racks;
 using FastLog.Broker.Usage;
+using FastLog.Configs;
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Records;
@@ -74,7 +75,7 @@ public sealed class RequestDispatcher : IRequestProcessor
     public void OnConnected(Connection connection)
     {
         var usage = Usage is null ? null : new ConnectionUsage(Usage, connection);
-        if (connection.IsInProcess)
+        if (connection.IsInProcess && connection.ListenerName != BrokerConfig.RestProxyListenerName)
         {
             // The node itself asks, so it needs no login, and has all rights and no quota.
             connection.State = new ConnectionState(Errors, KafkaPrincipal.Anonymous) { Usage = usage };
@@ -82,7 +83,7 @@ public sealed class RequestDispatcher : IRequestProcessor
             return;
         }
 
-        var listener = Logins?.Find(connection.ListenerName);
+        var listener = connection.IsInProcess ? null : Logins?.Find(connection.ListenerName);
         connection.State = new ConnectionState(Errors, Principals.Build(connection), _access)
         {
             Gate = listener is null ? null : new SaslGate(() => Logins!.Find(connection.ListenerName) ?? listener),

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using FastLog.Broker.Authorization;
-using FastLog.Configs;
 using FastLog.Security.Tls;
 
 namespace FastLog.Broker.Schemas;
@@ -27,11 +26,6 @@ public sealed class RegistryAccess
 
     /// <inheritdoc cref="ClusterReaders.AcceptsTokens"/>
     public bool AcceptsTokens => _readers.AcceptsTokens;
-
-    /// <inheritdoc cref="ClusterReaders.IdentifyAsync"/>
-    public Task<HttpUser?> IdentifyAsync(
-        string? name, string password, X509Certificate2? certificate, IPAddress address) =>
-        IdentifyOnAsync(BrokerConfig.SchemaRegistryListenerName, name, password, certificate, address);
 
     /// <inheritdoc cref="ClusterReaders.IdentifyAsync"/>
     public Task<HttpUser?> IdentifyOnAsync(

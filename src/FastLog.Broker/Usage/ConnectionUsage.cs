@@ -35,7 +35,7 @@ internal sealed class ConnectionUsage(UsageService service, Connection connectio
         if (_client is null || !ReferenceEquals(_principal, state.Principal) || _clientId != state.ClientId)
         {
             (_principal, _clientId) = (state.Principal, state.ClientId);
-            var user = connection.IsInProcess ? UsageClient.BrokerUser : _principal.ToString();
+            var user = state.IsOwn(connection) ? UsageClient.BrokerUser : _principal.ToString();
             _client = new(user, _clientId, state.AddressOf(connection));
         }
 

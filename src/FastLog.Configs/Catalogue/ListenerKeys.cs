@@ -52,6 +52,10 @@ internal static class ListenerKeys
         BooleanKey("http.metrics.anonymous", "false", Medium, ReadOnly,
             "FastLog's own: whether anyone may read /metrics and the reasons in /health even when SASL, client "
             + "certificates or ACLs are enabled. They contain topic and group names.").Used(),
+        TextKey("rest.proxy.listeners", "", Any, Medium, ReadOnly,
+            "FastLog's own: addresses of the REST proxy, as http://host:port or https://host:port, separated by "
+            + "commas; empty for none. With https it uses the ssl keys, and those of listener.name.restproxy first.")
+            .Used(),
         TextKey("schema.registry.listeners", "", Any, Medium, ReadOnly,
             "FastLog's own: addresses of the schema registry, as http://host:port or https://host:port, separated by "
             + "commas; empty for none. With https it uses the ssl keys, and those of listener.name.registry first.")

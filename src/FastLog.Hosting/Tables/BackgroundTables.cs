@@ -1,4 +1,5 @@
 using FastLog.Broker;
+using FastLog.Broker.Authorization;
 using FastLog.Client;
 using FastLog.Cluster;
 using FastLog.Cluster.Health;
@@ -136,7 +137,7 @@ internal sealed class BackgroundTables : IAsyncDisposable
     }
 
     private SchemaRegistryOptions OwnRegistry() =>
-        new() { Urls = [new Uri("http://this-broker")], Handler = _registry.ReadInProcess(_server) };
+        new() { Urls = [new Uri("http://this-broker")], Handler = _registry.AskInProcess(_server, HttpUser.Node) };
 
     private void Report(HealthCheck? obstacle, Exception? failure = null)
     {

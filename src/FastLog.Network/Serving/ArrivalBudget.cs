@@ -50,6 +50,11 @@ public sealed class ArrivalBudget(long bytesMax, int requestBytesMax)
         }
     }
 
+    /// <summary>How much a request reserves in all with its next step. The steps grow with what has arrived, so
+    /// announcing much reserves little.</summary>
+    public static long EndOfStepAfter(long arrivedBytes) =>
+        arrivedBytes + Math.Clamp(3 * arrivedBytes, BlockPool.SmallBytes, BlockPool.LargestPooledBytes);
+
     /// <summary>Begins the claim of a request. It reserves nothing yet.</summary>
     public void Open(Claim claim, int sizeBytes, bool isOfNode)
     {

@@ -3,9 +3,6 @@ namespace FastLog.Network;
 /// <content>Long requests, which need memory before they have arrived. For the read loop.</content>
 public sealed partial class RequestAdmission
 {
-    /// <summary>A long request reserves at most so many bytes ahead.</summary>
-    private const int StepBytesMax = BlockPool.LargestPooledBytes;
-
     private long _announcedBytes;
 
     /// <summary>What the request that is arriving has reserved.</summary>
@@ -29,12 +26,10 @@ public sealed partial class RequestAdmission
         return verdict;
     }
 
-    /// <summary>Asks for its next step, and lowers <paramref name="neededBytes"/> to the end of that. The steps grow
-    /// with what has arrived, so announcing much reserves little.</summary>
+    /// <summary>Asks for its next step, and lowers <paramref name="neededBytes"/> to the end of that.</summary>
     internal Verdict TryReserve(long arrivedBytes, ref int neededBytes)
     {
-        var stepBytes = Math.Clamp(3 * arrivedBytes, BlockPool.SmallBytes, StepBytesMax);
-        neededBytes = (int)Math.Min(neededBytes, arrivedBytes + stepBytes);
+        neededBytes = (int)Math.Min(neededBytes, ArrivalBudget.EndOfStepAfter(arrivedBytes));
         lock (_gate)
         {
             return _queue.IsEnding ? Verdict.Stop

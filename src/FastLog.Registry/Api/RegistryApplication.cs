@@ -1,4 +1,3 @@
-using System.Net;
 using System.Security.Authentication;
 using System.Text;
 using System.Text.Json;
@@ -8,7 +7,6 @@ using FastLog.Configs;
 using FastLog.Http;
 using FastLog.Registry.State;
 using FastLog.Registry.Store;
-using FastLog.Schemas;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
@@ -27,7 +25,9 @@ internal sealed class RegistryApplication(
     private static readonly string[] MediaTypes =
         ["application/vnd.schemaregistry.v1+json", "application/vnd.schemaregistry+json", "application/json"];
 
-    private readonly RegistryLogins _logins = new(broker, logger);
+    private readonly HttpLogins _logins =
+        new(broker, BrokerConfig.SchemaRegistryListenerName, "Schema registry", logger);
+
     private readonly LargeBodies _largeBodies = new(2 * MemoryBudget.OfProcess.ParsesMax, TimeProvider.System);
 
     public static long BodyBytesMax => MemoryBudget.OfProcess.BodyBytesMax;
@@ -133,7 +133,11 @@ internal sealed class RegistryApplication(
     private async Task<JsonNode> AnswerAsync(HttpContext http)
     {
         var request = http.Request;
-        CheckBrowser(http);
+        if (BrowserRules.WhyRefused(config, http, "registry") is { } reason)
+        {
+            throw new RegistryException(RegistryError.Forbidden, reason);
+        }
+
         var user = await _logins.IdentifyAsync(http);
         var route = Routes.Get(request.Method, PathOf(http));
         if (AcceptedType(request) is null)
@@ -157,37 +161,14 @@ internal sealed class RegistryApplication(
         return answer;
     }
 
-    // Clients in other containers call the registry by names that the node cannot know. So the name counts only for a
-    // browser, and on loopback, where a page could use one to reach what the network cannot.
-    private void CheckBrowser(HttpContext http)
-    {
-        var request = http.Request;
-        if (BrowserRules.IsOfOtherSite(request))
-        {
-            throw new RegistryException(RegistryError.Forbidden, "The request comes from a page of another site.");
-        }
-
-        var isLocal = IPAddress.IsLoopback(http.Connection.LocalIpAddress ?? IPAddress.None);
-        if ((isLocal || request.Headers.Origin.Count > 0)
-            && request.Host.HasValue && !BrowserRules.IsOwnHost(config, request.Host.Host))
-        {
-            throw new RegistryException(
-                RegistryError.Forbidden,
-                $"The registry does not know the host name {request.Host.Host}. Add it to http.console.hosts.");
-        }
-    }
-
     private RegistryException Explain(Exception failure, HttpRequest request)
     {
         switch (failure)
         {
-            case RegistryException refusal:
+            case var _ when RegistryException.Of(failure) is { } refusal:
                 return refusal;
-            case SchemaTooLargeException:
             case BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge }:
                 return new(RegistryError.TooLarge, failure.Message);
-            case SchemaException:
-                return new(RegistryError.InvalidSchema, $"Invalid schema: {failure.Message}");
             case Exception when failure.GetBaseException() is ConnectionAbortedException:
                 return new(RegistryError.BadRequest, "The connection was closed.");
             case JsonException:

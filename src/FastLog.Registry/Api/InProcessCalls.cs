@@ -6,11 +6,14 @@ using FastLog.Registry.State;
 using FastLog.Registry.Store;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
+using Microsoft.Extensions.Logging;
 
 namespace FastLog.Registry.Api;
 
-/// <summary>Answers the node's own GET requests within the process, so they need no listener and no login.</summary>
-internal sealed class InProcessReads(SchemaStore store, ISchemaTopic topic) : HttpMessageHandler
+/// <summary>Answers requests within the process, so they need no listener and no login: those of the node itself, and
+/// those of the REST proxy for its callers.</summary>
+internal sealed class InProcessCalls(SchemaStore store, ISchemaTopic topic, HttpUser user, ILogger logger)
+    : HttpMessageHandler
 {
     protected override async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, CancellationToken cancellationToken)
@@ -19,7 +22,7 @@ internal sealed class InProcessReads(SchemaStore store, ISchemaTopic topic) : Ht
         {
             return Response(HttpStatusCode.OK, await AnswerAsync(request, cancellationToken));
         }
-        catch (RegistryException refusal)
+        catch (Exception failure) when (RegistryException.Of(failure) is { } refusal)
         {
             return Response(
                 (HttpStatusCode)refusal.Status,
@@ -30,15 +33,10 @@ internal sealed class InProcessReads(SchemaStore store, ISchemaTopic topic) : Ht
     private static HttpResponseMessage Response(HttpStatusCode status, JsonNode body) =>
         new(status) { Content = new StringContent(body.ToJsonString(Json.Options)) };
 
-    private Task<JsonNode> AnswerAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    private async Task<JsonNode> AnswerAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        if (request.Method != HttpMethod.Get)
-        {
-            throw new RegistryException(RegistryError.MethodNotAllowed, "The node only reads schemas.");
-        }
-
         // "Not found" would make a table reject every record whose schema is in another registry.
-        if (!topic.Exists)
+        if (user == HttpUser.Node && !topic.Exists)
         {
             throw new RegistryException(
                 RegistryError.Internal,
@@ -46,8 +44,24 @@ internal sealed class InProcessReads(SchemaStore store, ISchemaTopic topic) : Ht
         }
 
         var url = request.RequestUri!;
-        var route = Routes.Get("GET", [.. url.AbsolutePath.Split('/').Skip(1).Select(Uri.UnescapeDataString)]);
+        var path = url.AbsolutePath.Split('/').Skip(1).Select(Uri.UnescapeDataString);
+        var route = Routes.Get(request.Method.Method, [.. path]);
         var query = new QueryCollection(QueryHelpers.ParseQuery(url.Query));
-        return route(new Call(store, new Rights(HttpUser.Node), query, [], cancellationToken));
+        var body = request.Content is { } content
+            ? Json.ParseObject(await content.ReadAsByteArrayAsync(cancellationToken))
+            : [];
+        var call = new Call(store, new Rights(user), query, body, cancellationToken);
+        var answer = await route(call);
+        if (call.HasChanged)
+        {
+            logger.LogInformation(
+                "Schema registry: {Method} {Path} by {User} from {Address}, through the REST proxy",
+                request.Method,
+                url.AbsolutePath,
+                user.Principal,
+                user.Who.Host);
+        }
+
+        return answer;
     }
 }

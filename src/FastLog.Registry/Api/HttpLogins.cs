@@ -10,11 +10,16 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Registry.Api;
 
 /// <summary>Finds out who sends a request: by a password, a certificate or a bearer token (RFC 6750).</summary>
-internal sealed class RegistryLogins(RegistryAccess broker, ILogger logger)
+/// <param name="broker">Knows the users.</param>
+/// <param name="listenerName">Whose rules turn a certificate into a user.</param>
+/// <param name="endpoint">What the log calls the endpoint, such as "Schema registry".</param>
+/// <param name="logger">Hears of refused tokens.</param>
+public sealed class HttpLogins(RegistryAccess broker, string listenerName, string endpoint, ILogger logger)
 {
     private const string BearerChallenge = "Bearer realm=\"FastLog\"";
 
-    /// <exception cref="RegistryException">The login is missing or refused.</exception>
+    /// <summary>The user who sends a request.</summary>
+    /// <exception cref="AuthenticationException">The login is missing or refused.</exception>
     public async Task<HttpUser> IdentifyAsync(HttpContext http)
     {
         var reader = BasicAuthentication.Read(http.Features);
@@ -25,9 +30,8 @@ internal sealed class RegistryLogins(RegistryAccess broker, ILogger logger)
             return await IdentifyTokenAsync(token, reader.Address, http.Response);
         }
 
-        return await broker.IdentifyAsync(reader.Name, reader.Password, certificate, reader.Address)
-            ?? throw new RegistryException(
-                RegistryError.Unauthenticated,
+        return await broker.IdentifyOnAsync(listenerName, reader.Name, reader.Password, certificate, reader.Address)
+            ?? throw new AuthenticationException(
                 reader.Name is null ? HowToLogIn(token is not null) : "The user name or the password is wrong.");
     }
 
@@ -64,10 +68,10 @@ internal sealed class RegistryLogins(RegistryAccess broker, ILogger logger)
         catch (AuthenticationException e)
         {
             // A reason quotes nothing of the token, so it is safe in the log and in a header.
-            logger.LogInformation("Schema registry: the login from {Address} failed: {Reason}", address, e.Message);
+            logger.LogInformation("{Name}: the login from {Address} failed: {Reason}", endpoint, address, e.Message);
             response.Headers.WWWAuthenticate =
                 $"{BearerChallenge}, error=\"invalid_token\", error_description=\"{e.Message}\"";
-            throw new RegistryException(RegistryError.Unauthenticated, $"The login failed: {e.Message}.");
+            throw new AuthenticationException($"The login failed: {e.Message}.", e);
         }
     }
 }
