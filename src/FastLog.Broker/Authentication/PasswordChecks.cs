@@ -33,7 +33,7 @@ internal sealed class PasswordChecks(TimeProvider time)
     public async ValueTask<byte[]?> CheckAsync(
         string name, string password, byte[] stored, IPAddress address, Func<byte[]?> check)
     {
-        var proof = HMACSHA256.HashData(_key, [.. stored, .. Encoding.UTF8.GetBytes(password)]);
+        var proof = HMACSHA256.HashData(_key, (byte[])[.. stored, .. Encoding.UTF8.GetBytes(password)]);
         if (FindRight(name, proof) is { } known)
         {
             return known;

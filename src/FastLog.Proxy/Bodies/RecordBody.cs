@@ -8,6 +8,8 @@ namespace FastLog.Proxy.Bodies;
 /// </summary>
 internal static class RecordBody
 {
+    private const int HeadersMax = 1000;
+
     private static readonly string[] Fields = ["value", "key", "partition_id", "headers", "timestamp"];
     private static readonly string[] HeaderFields = ["name", "value"];
 
@@ -59,6 +61,11 @@ internal static class RecordBody
         List<RecordHeader> headers = [];
         while (json.NextItem())
         {
+            if (headers.Count == HeadersMax)
+            {
+                throw new JsonException($"A record may have {HeadersMax} headers at most.");
+            }
+
             json.ExpectObject("A header");
             string? name = null;
             ReadOnlyMemory<byte>? value = null;

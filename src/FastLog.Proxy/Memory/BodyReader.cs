@@ -10,6 +10,9 @@ internal sealed class BodyReader : IDisposable
     // So much belongs to the connection, and is read without asking.
     private const int FreeBytes = 16 * 1024;
 
+    // A few bytes of gzip could unpack to a MiB of tiny records, which a stream would take as one group.
+    private const int ReadBytesMax = 32 * 1024;
+
     private readonly HttpContext _http;
     private readonly ArrivingBodies _bodies;
     private readonly Stream _source;
@@ -59,7 +62,8 @@ internal sealed class BodyReader : IDisposable
         try
         {
             _arrival?.IsReading = true;
-            var read = await _source.ReadAsync(_bytes.GetMemory(endBytes - count)[..(endBytes - count)], cancellation);
+            var space = _bytes.GetMemory(endBytes - count)[..Math.Min(endBytes - count, ReadBytesMax)];
+            var read = await _source.ReadAsync(space, cancellation);
             _bytes.Advance(read);
             _unreadBytes = read == 0 ? 0 : _unreadBytes - read;
         }
