@@ -1,4 +1,5 @@
 using FastLog.Client;
+using FastLog.Operations.Usage;
 using FastLog.Protocol;
 using FastLog.Security.Authorization;
 using FastLog.Security.Quotas;
@@ -91,7 +92,7 @@ public sealed class CallerTests(ProxyCluster cluster)
         Assert.Equal([0], (await cluster.As(user, node).WriteValuesAsync(topic, new string('x', 900_000))).Offsets);
         var overHttp = cluster.As(user, node).WriteValuesAsync(topic, 2);
         await producer.ProduceAsync(topic, new ProducerRecord { Value = "3"u8.ToArray() });
-        var overKafka = producer.ProduceAsync(topic, new ProducerRecord { Value = "4"u8.ToArray() }).AsTask();
+        var overKafka = producer.ProduceAsync(topic, new ProducerRecord { Value = "4"u8.ToArray() });
 
         for (var offset = 2; offset < 22; offset++)
         {
@@ -101,7 +102,7 @@ public sealed class CallerTests(ProxyCluster cluster)
         Assert.False(overHttp.IsCompleted || overKafka.IsCompleted);
         await cluster.Admin.DeleteTopicAsync(topic);
         (await overHttp).AssertRefused(40401, "deleted");
-        await producer.CloseAsync(TimeSpan.Zero);
+        await producer.AbortAsync();
     }
 
     [Theory]
@@ -115,8 +116,9 @@ public sealed class CallerTests(ProxyCluster cluster)
         await Wait.UntilAsync(async () =>
         {
             await cluster.As(user, node).WriteValuesAsync(topic, 1);
-            return (await cluster.Admin.DescribeUsageAsync(1, 10_000, topic, default)).UsageClients.Any(
-                client => (client.Principal, client.ClientId, client.Host) == ($"User:{user}", "rest-proxy", "127.0.0.1"));
+            var usage = await ClusterUsage.ReadAsync(cluster.Admin, new(UsageGrouping.Client, Topic: topic), default);
+            return usage.Rows.Any(
+                row => (row.User, row.ClientId, row.Host) == ($"User:{user}", "rest-proxy", "127.0.0.1"));
         });
     }
 

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using FastLog.Client;
+using FastLog.Client.Properties;
 using FastLog.Hosting;
 using FastLog.Protocol;
 using FastLog.Security.Authorization;
@@ -72,7 +73,7 @@ public sealed class ProxyCluster : IAsyncLifetime
     }
 
     /// <summary>A Kafka client that logs in as that user.</summary>
-    public Producer ProducerOf(string user) => new(ProducerOptions.FromProperties(new Dictionary<string, string>
+    public Producer ProducerOf(string user) => new(KafkaProperties.ToProducerOptions(new Dictionary<string, string>
     {
         ["bootstrap.servers"] = Node(1).EndPoints.First(one => one.Name == "SASL_PLAINTEXT").EndPoint.ToString(),
         ["security.protocol"] = "SASL_PLAINTEXT",
@@ -86,7 +87,7 @@ public sealed class ProxyCluster : IAsyncLifetime
     {
         await using var consumer = new Consumer(new ConsumerOptions { BootstrapServers = Bootstrap });
         consumer.Assign(new TopicAndPartition(topic, partition), StartPosition.Earliest);
-        return await consumer.ReadAllAsync(Wait.Timeout()).Take(count).ToListAsync();
+        return await consumer.RecordsAsync(Wait.Timeout()).Take(count).ToListAsync();
     }
 
     public async Task<long> EndOfAsync(string topic, int partition = 0) =>
@@ -106,6 +107,7 @@ public sealed class ProxyCluster : IAsyncLifetime
             .. _ports.PropertiesOf(id).Select(
                 line => line.StartsWith("listeners=") ? line + ",SASL_PLAINTEXT://127.0.0.1:0" : line),
             ScratchDirectory.SmallJournal,
+            "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT",
             "sasl.enabled.mechanisms=SCRAM-SHA-256",
             "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
             "super.users=User:root;User:ANONYMOUS",

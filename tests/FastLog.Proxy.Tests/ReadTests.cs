@@ -28,10 +28,10 @@ public sealed class ReadTests(ProxyCluster cluster)
         await producer.InitTransactionsAsync();
         var reading = cluster.Root().AskAsync(Records(topic, "offset=0&timeout=30000&max_bytes=1"), "json");
 
-        producer.BeginTransaction();
+        await producer.BeginTransactionAsync();
         await producer.ProduceAsync(topic, new ProducerRecord { Value = "1"u8.ToArray() });
         await producer.AbortTransactionAsync();
-        producer.BeginTransaction();
+        await producer.BeginTransactionAsync();
         await producer.ProduceAsync(topic, new ProducerRecord { Value = "2"u8.ToArray() });
         Assert.Equal("[]", (await cluster.Root().AskAsync(Records(topic, "offset=0"))).Text);
         await producer.CommitTransactionAsync();

@@ -1,4 +1,3 @@
-using System.Text;
 using FastLog.Security.Authorization;
 
 namespace FastLog.Proxy.Tests;
@@ -27,7 +26,7 @@ public sealed class StreamTests(ProxyCluster cluster)
         Assert.Equal(1_707_160_482_500, record.TimestampMs);
         Assert.Equal(
             [("é", false), ("none", true)],
-            record.Headers.Select(header => (Encoding.UTF8.GetString(header.Key.Span), header.ValueIsNull)));
+            record.Headers.Select(header => (header.Key, header.Value is null)));
     }
 
     [Fact]
