@@ -24,7 +24,10 @@ internal sealed record Suite(string Name, IReadOnlyList<Scenario> Scenarios, int
 
     public static Suite Effects { get; } = new(
         "effects",
-        [.. MoreCores.All, OldReads.FromDisk, Scrubbing.Scenario, .. Mirroring.All, .. TableWriting.All]);
+        [
+            .. MoreCores.All, OldReads.FromDisk, Scrubbing.Scenario, .. Mirroring.All, .. TableWriting.All,
+            RestProxy.Scenario,
+        ]);
 
     public static Suite Tiered { get; } = new(
         "tiered",

@@ -224,6 +224,9 @@ internal static class ApiSamples
                 moved.Name = Topic;
                 moved.Partitions.Add(0);
                 break;
+            case ActForRequest guest:
+                (guest.PrincipalType, guest.PrincipalName, guest.Host) = ("User", "alice", "127.0.0.1");
+                break;
             case DescribeDeletedTopicsRequest copies:
                 copies.MetadataOffset = 0;
                 break;

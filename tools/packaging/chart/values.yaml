@@ -84,6 +84,10 @@ external:
   # For each Service; {id} works in the values.
   annotations: {}
 
+restProxy:
+  # Whether the brokers take records over HTTP, on port 8082 of the Service. It has the TLS and the logins of clients.
+  enabled: false
+
 tls:
   # A Secret with tls.crt, tls.key and ca.crt. With it all listeners use TLS, and nodes check each other's certificates.
   secretName: ""

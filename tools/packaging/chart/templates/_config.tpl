@@ -49,6 +49,13 @@ listener.name.http.ssl.client.auth=requested
 http.listeners=https://0.0.0.0:{{ . }}
 {{- end }}
 {{- end }}
+{{- if ($values.restProxy).enabled }}
+{{- $isEncrypted := list "on" "done" | has .step }}
+rest.proxy.listeners={{ $isEncrypted | ternary "https" "http" }}://0.0.0.0:8082
+{{- if and $isEncrypted (ne $values.tls.clientAuth "none") }}
+listener.name.restproxy.ssl.client.auth={{ $values.tls.clientAuth }}
+{{- end }}
+{{- end }}
 {{- with ($values.azure).url }}
 fastlog.remote.storage.url={{ include "fastlog.propertyValue" . }}
 {{- end }}

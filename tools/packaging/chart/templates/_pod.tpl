@@ -147,6 +147,9 @@ containers:
       {{- if $isBroker }}
       - { name: client, containerPort: 9092 }
       - { name: internal, containerPort: 9094 }
+      {{- if ($values.restProxy).enabled }}
+      - { name: rest-proxy, containerPort: 8082 }
+      {{- end }}
       {{- if $values.external.enabled }}
       - { name: external, containerPort: 9095 }
       {{- end }}

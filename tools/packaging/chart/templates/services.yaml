@@ -10,6 +10,9 @@ spec:
     app.kubernetes.io/component: broker
   ports:
     - { name: tcp-client, port: 9092, targetPort: client }
+    {{- if (.Values.restProxy).enabled }}
+    - { name: rest-proxy, port: 8082, targetPort: rest-proxy }
+    {{- end }}
 ---
 # Gives each pod its host name. Nodes must find each other before they are ready, and while they stop.
 apiVersion: v1
