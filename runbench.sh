@@ -20,7 +20,7 @@
 #   ./runbench.sh --versus --publish NAME ...        warms each side until its code is compiled, runs for 60 s, and
 #                                                    keeps a report in perf-reports/versus-NAME; versus.svg shows all
 #   ./runbench.sh --tiered [--scenario NAME] ...     tiered storage against MinIO; the report is in artifacts/bench
-#   ./runbench.sh --effects [--scenario NAME] ...    the same for more cores, old reads, scrubbing, mirrors and tables
+#   ./runbench.sh --effects [--scenario NAME] ...    the same for more cores, old reads, scrubbing, mirrors, tables, HTTP
 #   ./runbench.sh --growth [NAME]...                 the same for ten times the partitions, offsets, ACLs...
 #
 # These print a table, and have a --help of their own:
