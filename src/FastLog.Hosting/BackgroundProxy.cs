@@ -15,8 +15,8 @@ internal sealed class BackgroundProxy(BrokerConfig config, NodeHostOptions optio
 {
     private HttpSockets? _sockets;
 
-    // Not of the proxy's type, which would load its assembly.
-    private IAsyncDisposable? _proxy;
+    // A field of the proxy's type would load its assembly.
+    private Func<ValueTask>? _stopAsync;
 
     /// <summary>The addresses that are listened on.</summary>
     public IReadOnlyList<IPEndPoint> EndPoints => [.. _sockets?.EndPoints ?? []];
@@ -32,9 +32,9 @@ internal sealed class BackgroundProxy(BrokerConfig config, NodeHostOptions optio
     /// <summary>Answers the requests that are under way. To be called before the broker ends.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (_proxy is not null)
+        if (_stopAsync is not null)
         {
-            await _proxy.DisposeAsync().ConfigureAwait(false);
+            await _stopAsync().ConfigureAwait(false);
         }
 
         _sockets?.Dispose();
@@ -54,7 +54,7 @@ internal sealed class BackgroundProxy(BrokerConfig config, NodeHostOptions optio
             registry.Url is null ? null : user => registry.AskInProcess(server, user),
             options.Loggers,
             options.Time);
-        _proxy = proxy;
+        _stopAsync = proxy.DisposeAsync;
         return proxy.StartAsync();
     }
 }

@@ -8,8 +8,8 @@ namespace FastLog.Http;
 public static class BrowserRules
 {
     /// <summary>Why an endpoint for programs refuses a request; null if it does not. Clients in other containers call
-    /// it by names that the node cannot know. So the name counts only for a browser, and on loopback, where a page could
-    /// use one to reach what the network cannot.</summary>
+    /// it by names that the node cannot know. So the name counts only for a browser, and on loopback, where a page
+    /// could use one to reach what the network cannot.</summary>
     /// <param name="config">The node's configuration.</param>
     /// <param name="http">The request.</param>
     /// <param name="endpoint">What the message calls the endpoint, such as "registry".</param>

@@ -34,6 +34,9 @@ internal sealed class ProxyException(ProxyError error, string message) : Excepti
 {
     public ProxyError Error => error;
 
+    /// <summary>The broker's error, if it comes from one.</summary>
+    public ErrorCode Code { get; private init; }
+
     public int Status => (int)error < 1000 ? (int)error : (int)error / 100;
 
     /// <summary>A broker's error. The message begins with Kafka's name for it.</summary>
@@ -48,7 +51,8 @@ internal sealed class ProxyException(ProxyError error, string message) : Excepti
                 or ErrorCode.PolicyViolation or ErrorCode.OffsetOutOfRange => ProxyError.KafkaBadRequest,
             _ => code.IsRetriable() ? ProxyError.RetriableKafkaError : ProxyError.KafkaError,
         },
-        $"{code.Name()}: {(string.IsNullOrEmpty(reason) ? code.Message() : reason)}");
+        $"{code.Name()}: {(string.IsNullOrEmpty(reason) ? code.Message() : reason)}")
+    { Code = code };
 
     public static ProxyException NoPartition(string topic, object partition, int partitionsCount) => new(
         ProxyError.PartitionNotFound,

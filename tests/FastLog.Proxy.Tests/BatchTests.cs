@@ -47,7 +47,8 @@ public sealed class BatchTests(ProxyCluster cluster)
         var expected = await Task.WhenAll(keys.Select(async key =>
             (await producer.ProduceAsync(topic, new ProducerRecord { Key = key })).Partition));
 
-        var hashed = await cluster.Root().WriteAsync(topic, new { records = keys.Select(key => new { key }) }, "binary");
+        var hashed = await cluster.Root().WriteAsync(
+            topic, new { records = keys.Select(key => new { key }) }, "binary");
         var named = await cluster.Root().WriteAsync(
             $"{topic}/partitions/5", """{"records":[{"key":"a"},{"key":"a","partition":2}]}""");
 
@@ -132,7 +133,8 @@ public sealed class BatchTests(ProxyCluster cluster)
 
             var content = new ByteArrayContent(packed.ToArray()) { Headers = { ContentEncoding = { "gzip" } } };
             content.Headers.ContentType = new(Caller.TypeOf("json"));
-            return cluster.Root().SendAsync(new(HttpMethod.Post, $"{cluster.Root().Url}topics/{topic}") { Content = content });
+            var root = cluster.Root();
+            return root.SendAsync(new(HttpMethod.Post, $"{root.Url}topics/{topic}") { Content = content });
         }
     }
 
@@ -144,7 +146,8 @@ public sealed class BatchTests(ProxyCluster cluster)
         using var http = new HttpClient { DefaultRequestHeaders = { { "Authorization", cluster.Root().Login } } };
 
         (await WriteAsync(new { id = 1 }, new { id = "x" })).AssertRefused(42203, "records[1]");
-        Assert.DoesNotContain(topic + "-value", await http.GetStringAsync($"{cluster.Node(1).SchemaRegistryUrl}subjects"));
+        Assert.DoesNotContain(
+            topic + "-value", await http.GetStringAsync($"{cluster.Node(1).SchemaRegistryUrl}subjects"));
         var id = (int)(await WriteAsync(new { id = 1 }, null)).Json["value_schema_id"]!;
         var byId = await cluster.Root(1).WriteAsync(
             topic, new { value_schema_id = id, records = new[] { new { value = new { id = 2 } } } }, "avro");

@@ -18,7 +18,8 @@ public sealed class ParserTests(ITestOutputHelper output)
         for (var round = 0; round < 500; round++)
         {
             var (key, value) = (Value(depth: 2), Value(depth: 4));
-            var body = new JsonObject { ["records"] = new JsonArray(new JsonObject { ["key"] = key, ["value"] = value }) };
+            var sent = new JsonObject { ["key"] = key, ["value"] = value };
+            var body = new JsonObject { ["records"] = new JsonArray(sent) };
 
             var records = Enumerable.Range(0, 4)
                 .Select(_ => BatchBody.Read(Written(body), DataFormat.Json).Records.Single()).ToArray();
@@ -38,12 +39,12 @@ public sealed class ParserTests(ITestOutputHelper output)
         {
             var (bytes, text) = (new byte[_random.Next(20)], Text());
             _random.NextBytes(bytes);
-            var base64 = Convert.ToBase64String(bytes);
+            var base64 = Convert.ToBase64String(bytes).TrimEnd(round % 2 == 0 ? '=' : ' ');
 
             var record = RecordBody.Read(Written(new JsonObject
             {
                 ["key"] = new JsonObject { ["data"] = text, ["type"] = "STRING" },
-                ["value"] = new JsonObject { ["type"] = "BINARY", ["data"] = round % 2 == 0 ? base64 : base64.TrimEnd('=') },
+                ["value"] = new JsonObject { ["type"] = "BINARY", ["data"] = base64 },
             }));
 
             Assert.Equal(Encoding.UTF8.GetBytes(text), record.Key.Bytes!.Value.ToArray());
@@ -57,12 +58,14 @@ public sealed class ParserTests(ITestOutputHelper output)
         for (var round = 0; round < 300; round++)
         {
             byte[][] records = [.. Enumerable.Range(0, 5).Select(_ => Written(new JsonObject { [Text()] = Value(3) }))];
-            var stream = new Queue<byte>(records.SelectMany(record => record.Concat(" \r\n"u8[_random.Next(4)..].ToArray())));
+            var stream = new Queue<byte>(
+                records.SelectMany(record => record.Concat(" \r\n"u8[_random.Next(4)..].ToArray())));
             var (splitter, held, found) = (new RecordSplitter(), new List<byte>(), new List<byte[]>());
 
             while (stream.Count > 0)
             {
-                held.AddRange(Enumerable.Range(0, _random.Next(1, Math.Min(stream.Count, 30))).Select(_ => stream.Dequeue()));
+                var count = _random.Next(1, Math.Min(stream.Count, 30));
+                held.AddRange(Enumerable.Range(0, count).Select(_ => stream.Dequeue()));
                 List<Range> ranges = [];
                 splitter.Split([.. held], ranges);
                 found.AddRange(ranges.Select(range => held.ToArray()[range]));

@@ -78,7 +78,8 @@ public sealed class PartitionLineTests(ITestOutputHelper output)
             }
 
             var isSameEpoch = _last?.Header.ProducerEpoch == header.ProducerEpoch;
-            if (answer.ErrorCode == ErrorCode.None && !(isSameEpoch && _last!.Value.Header.BaseSequence == header.BaseSequence))
+            var isDuplicate = isSameEpoch && _last!.Value.Header.BaseSequence == header.BaseSequence;
+            if (answer.ErrorCode == ErrorCode.None && !isDuplicate)
             {
                 Assert.Equal(isSameEpoch ? _last!.Value.Header.LastSequence + 1 : 0, header.BaseSequence);
                 _last = (header, Log.Count);

@@ -129,7 +129,8 @@ public sealed record Reply(int Status, string Text)
     public JsonNode Json => JsonNode.Parse(Text)!;
 
     /// <summary>The reports of version 3.</summary>
-    public JsonNode[] Lines => [.. Text.Split("\r\n", StringSplitOptions.RemoveEmptyEntries).Select(one => JsonNode.Parse(one)!)];
+    public JsonNode[] Lines =>
+        [.. Text.Split("\r\n", StringSplitOptions.RemoveEmptyEntries).Select(one => JsonNode.Parse(one)!)];
 
     public long?[] Offsets => [.. Json["offsets"]!.AsArray().Select(one => (long?)one!["offset"])];
 

@@ -74,14 +74,15 @@ public sealed class ReadTests(ProxyCluster cluster)
     public async Task Topics_and_partitions_are_listed()
     {
         var (topic, root) = (await cluster.AddTopicAsync(1, ("retention.ms", "86400000")), cluster.Root());
-        const string Partition = """{"partition":0,"leader":1,"replicas":[{"broker":1,"leader":true,"in_sync":true}]}""";
+        const string Partition =
+            """{"partition":0,"leader":1,"replicas":[{"broker":1,"leader":true,"in_sync":true}]}""";
 
         Assert.Contains($"\"{topic}\"", (await root.AskAsync("topics")).Text);
         Assert.Equal("""{"brokers":[1,2]}""", (await root.AskAsync("brokers")).Text);
         Assert.Equal($"[{Partition}]", (await root.AskAsync($"topics/{topic}/partitions")).Text);
         Assert.Equal(Partition, (await root.AskAsync($"topics/{topic}/partitions/0")).Text);
         Assert.Equal("86400000", (string?)(await root.AskAsync($"topics/{topic}")).Json["configs"]!["retention.ms"]);
-        Assert.Equal(cluster.Node(1).ClusterId, (string?)(await root.AskAsync("v3/clusters")).Json["data"]![0]!["cluster_id"]);
+        Assert.Contains($"\"cluster_id\":\"{cluster.Node(1).ClusterId}\"", (await root.AskAsync("v3/clusters")).Text);
     }
 
     private static string Records(string topic, string query) => $"topics/{topic}/partitions/0/records?{query}";

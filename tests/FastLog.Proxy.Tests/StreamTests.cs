@@ -17,8 +17,8 @@ public sealed class StreamTests(ProxyCluster cluster)
             """);
 
         Assert.Equal(
-            $$"""{"error_code":200,"cluster_id":"{{cluster.Node(1).ClusterId}}","topic_name":"{{topic}}","partition_id":1,"""
-            + "\"offset\":0,\"timestamp\":\"2024-02-05T19:14:42.5Z\","
+            $$"""{"error_code":200,"cluster_id":"{{cluster.Node(1).ClusterId}}","topic_name":"{{topic}}","""
+            + "\"partition_id\":1,\"offset\":0,\"timestamp\":\"2024-02-05T19:14:42.5Z\","
             + "\"key\":{\"type\":\"STRING\",\"size\":2},\"value\":{\"type\":\"JSON\",\"size\":7}}\r\n",
             reply.Text);
         var record = Assert.Single(await cluster.ConsumeAsync(topic, 1, partition: 1));

@@ -37,22 +37,20 @@ internal static class RestProxy
         await stand.StartAsync($"rest.proxy.listeners={url}");
         await stand.Admin.CreateTopicAsync(new(Topic, PartitionsCount), cancellationToken: trial.Cancellation);
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new(url) };
-        await using var producer = new Producer(new ProducerOptions { BootstrapServers = stand.Addresses, LingerMs = 0 });
-        List<Case> cases = [];
-        foreach (var (name, recordsCount, callersCount) in new[] { ("batches of 100", 100, 32), ("single records", 1, 128) })
-        {
-            foreach (var (way, send) in new[] { ("HTTP", OverHttp(http, recordsCount)), ("Kafka", OverKafka(producer, recordsCount)) })
-            {
-                cases.Add(new($"{name}, {way}", _ => MeasureAsync(trial, stand, callersCount, recordsCount, send)));
-            }
-        }
-
+        await using var producer = new Producer(new() { BootstrapServers = stand.Addresses, LingerMs = 0 });
+        Case[] cases = [.. CasesOf("batches of 100", 100, callersCount: 32), .. CasesOf("single records", 1, 128)];
         foreach (var warming in cases)
         {
             await warming.RunAsync(0);
         }
 
         await trial.InTurnsAsync(cases);
+
+        Case[] CasesOf(string name, int count, int callersCount) =>
+        [
+            new($"{name}, HTTP", _ => MeasureAsync(trial, stand, callersCount, count, OverHttp(http, count))),
+            new($"{name}, Kafka", _ => MeasureAsync(trial, stand, callersCount, count, OverKafka(producer, count))),
+        ];
     }
 
     private static string[][] KeysOfRequests(int recordsCount) =>
@@ -86,7 +84,8 @@ internal static class RestProxy
     private static async Task<Sample> MeasureAsync(
         Trial trial, Stand stand, int callersCount, int recordsCount, Func<int, Task> send)
     {
-        var (latencies, clock, measurement) = (new LatencyHistogram(), Stopwatch.StartNew(), Measurement.Start(stand.Pids));
+        var (latencies, clock) = (new LatencyHistogram(), Stopwatch.StartNew());
+        var measurement = Measurement.Start(stand.Pids);
         await Task.WhenAll(Enumerable.Range(0, callersCount).Select(caller => Task.Run(() => CallAsync(caller))));
         var records = (double)latencies.Count * recordsCount;
         return Sample.Of(measurement.Stop(), records, records * RecordBytes).With(LatencySummary.Of(latencies));

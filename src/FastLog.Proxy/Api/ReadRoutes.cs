@@ -104,7 +104,7 @@ internal sealed class ReadRoutes(
                 place, offset, page.BytesMax, wait, data => next = CommittedRecords.Walk(data, offset, page.TryAdd));
             return next;
         }
-        catch (ProxyException e) when (e.Message.StartsWith(ErrorCode.OffsetOutOfRange.Name(), StringComparison.Ordinal))
+        catch (ProxyException e) when (e.Code == ErrorCode.OffsetOutOfRange)
         {
             var first = await reader.FindOffsetAsync(place, PartitionReader.Earliest);
             var end = await reader.FindOffsetAsync(place, PartitionReader.Latest);

@@ -138,7 +138,8 @@ internal sealed class StreamRoute(
         HttpUser user, string topicName, BodyReader reader, int bytesCount, List<Range> found, bool isLast)
     {
         var cost = RecordIntake.CostOf(reader.Bytes[..bytesCount]);
-        var submission = new Submission(user, topicName, await held.TakeAsync(user.Principal, cost, BrokerCalls.Patience));
+        var memory = await held.TakeAsync(user.Principal, cost, BrokerCalls.Patience);
+        var submission = new Submission(user, topicName, memory);
         var group = new Group([], isLast) { Submission = submission, Bytes = reader.Take(bytesCount) };
         try
         {
@@ -222,7 +223,7 @@ internal sealed class StreamRoute(
             json.WriteString("topic_name"u8, topic);
             json.WriteNumber("partition_id"u8, record.Partition!.Value);
             json.WriteNumber("offset"u8, record.Offset);
-            json.WriteString("timestamp"u8, DateTimeOffset.FromUnixTimeMilliseconds(record.TimestampMs!.Value).UtcDateTime);
+            json.WriteString("timestamp"u8, DateTime.UnixEpoch.AddMilliseconds(record.TimestampMs!.Value));
             WriteData(json, "key", record.Key, submission!.SchemaOf(record.Key.Schema, isKey: true));
             WriteData(json, "value", record.Value, submission.SchemaOf(record.Value.Schema, isKey: false));
         }

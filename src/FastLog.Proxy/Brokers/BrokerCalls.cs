@@ -98,7 +98,8 @@ internal sealed class BrokerCalls(ProxyAccess broker, int connectionsMax, ILogge
         {
             if (response.ThrottleTimeMs > 0)
             {
-                _ = pool.ThrottleAsync(who.Principal, Task.Delay(TimeSpan.FromMilliseconds(response.ThrottleTimeMs), time));
+                var pause = Task.Delay(TimeSpan.FromMilliseconds(response.ThrottleTimeMs), time);
+                _ = pool.ThrottleAsync(who.Principal, pause);
             }
 
             return read(response);

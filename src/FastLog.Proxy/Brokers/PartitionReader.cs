@@ -110,7 +110,8 @@ internal sealed class PartitionReader(ProxyAccess broker, BrokerCalls calls, Tim
                 throw ProxyException.Of(error, answer.Reason);
             }
 
-            bool IsInTime() => time.GetElapsedTime(began) < BrokerCalls.Patience && !place.Aborted.IsCancellationRequested;
+            bool IsInTime() =>
+                time.GetElapsedTime(began) < BrokerCalls.Patience && !place.Aborted.IsCancellationRequested;
         }
     }
 

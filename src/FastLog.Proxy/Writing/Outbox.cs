@@ -159,10 +159,11 @@ internal sealed class Outbox(RecordWriter writer, Requester who, TopicImage topi
 
         var deadline = lines.Min(line => line.Deadline);
         int[] partitions = [.. lines.Select(line => line.Partition)];
+        var timeoutMs = (int)BrokerCalls.Patience.TotalMilliseconds;
         return await writer.Calls.AskAsync(
             who,
             leader,
-            new ProduceRequest { Acks = -1, TimeoutMs = (int)BrokerCalls.Patience.TotalMilliseconds, TopicData = { data } },
+            new ProduceRequest { Acks = -1, TimeoutMs = timeoutMs, TopicData = { data } },
             (ProduceResponse response) => response.Responses[0].PartitionResponses.ToDictionary(entry => entry.Index),
             () => !writer.IsStopped && writer.Time.GetTimestamp() <= deadline
                 && partitions.Any(partition => Topic?.FindPartition(partition)?.Leader == leader));

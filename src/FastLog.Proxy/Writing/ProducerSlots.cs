@@ -101,7 +101,11 @@ internal sealed class ProducerSlots(ProxyAccess broker, TimeProvider time)
         if (_shelves.Count >= _sweepCount)
         {
             var image = broker.Image;
-            _shelves.Keys.Where(key => image.FindTopic(key.TopicId) is null).ToList().ForEach(key => _shelves.Remove(key));
+            foreach (var deleted in _shelves.Keys.Where(key => image.FindTopic(key.TopicId) is null))
+            {
+                _shelves.Remove(deleted);
+            }
+
             _sweepCount = 2 * _shelves.Count;
         }
 

@@ -123,8 +123,10 @@ internal sealed class RecordIntake(
             // Defaults can make a record far longer than its JSON.
             var framed = WireFormat.Frame(schema.Id, schema.Parsed.FromJson(Encoding.UTF8.GetString(json.Span)));
             submission.GrownBytes += Math.Max(0, framed.Length - (2L * json.Length) - WireFormat.HeaderSize);
-            return submission.GrownBytes <= grownBytesMax ? new(framed, schema.Format, choice) : throw new ProxyException(
-                ProxyError.TooLarge, $"With their schemas the records would have over {grownBytesMax} bytes.");
+            return submission.GrownBytes <= grownBytesMax
+                ? new(framed, schema.Format, choice)
+                : throw new ProxyException(
+                    ProxyError.TooLarge, $"With their schemas the records would have over {grownBytesMax} bytes.");
         }
         catch (SchemaException e)
         {
