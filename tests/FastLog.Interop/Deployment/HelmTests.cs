@@ -56,6 +56,19 @@ public sealed class HelmTests(ITestOutputHelper output)
         Assert.Equal(["fastlog/a/fastlog", "mine"], rules.Select(rule => (string?)rule!["replacement"]));
     }
 
+    [Theory]
+    [InlineData("restProxy: {enabled: true}", "http")]
+    [InlineData("restProxy: {enabled: true}, tls: {secretName: t, clientAuth: required}", "https")]
+    public async Task The_rest_proxy_has_a_port_of_the_service_and_the_tls_of_clients(string values, string scheme)
+    {
+        var file = (string)ManifestOf(await RenderAsync("config.yaml", $"{{{values}}}"))["data"]!["server.properties"]!;
+
+        Assert.Contains($"rest.proxy.listeners={scheme}://0.0.0.0:8082\n", file + "\n");
+        Assert.Equal(scheme == "https", file.Contains("listener.name.restproxy.ssl.client.auth=required"));
+        Assert.Contains("port: 8082", (await RenderAsync("services.yaml", $"{{{values}}}")).Text);
+        Assert.Contains("containerPort: 8082", (await RenderAsync("nodes.yaml", $"{{{values}}}")).Text);
+    }
+
     [Fact]
     public async Task Any_text_reaches_the_node_unchanged()
     {
