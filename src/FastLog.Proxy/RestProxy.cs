@@ -24,8 +24,10 @@ public sealed class RestProxy : IAsyncDisposable
     private const int RequestBufferBytes = 32 * 1024;
     private const int ConnectionsMax = 10_000;
 
-    // Each connection to a broker may hold a request or an answer of about a MiB, and counts there as a client.
-    private const int BytesPerBrokerConnection = 1024 * 1024;
+    // Callers with different addresses share no produce request, so their rate grows with the connections to a broker.
+    // A fetch holds about a MiB, which counts only once it has come.
+    private const int BytesPerWriter = 256 * 1024;
+    private const int BytesPerReader = 1024 * 1024;
 
     private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(5);
 
@@ -56,10 +58,9 @@ public sealed class RestProxy : IAsyncDisposable
         var broker = server.Proxy ?? throw new ArgumentException("The node is no broker.", nameof(server));
         var logger = loggers.CreateLogger<RestProxy>();
         var shares = MemoryDefaults.WholeSharesOf(broker.Config);
-        var connectionsMax = (int)Math.Clamp(shares.ProxyRecordsBytes / BytesPerBrokerConnection, 4, 32);
         _time = time;
-        _writes = new(broker, connectionsMax, logger, time);
-        _reads = new(broker, connectionsMax, logger, time);
+        _writes = new(broker, (int)Math.Clamp(shares.ProxyRecordsBytes / BytesPerWriter, 4, 256), logger, time);
+        _reads = new(broker, (int)Math.Clamp(shares.ProxyRecordsBytes / BytesPerReader, 4, 32), logger, time);
         _bodies = new(shares.ProxyArrivingBytes, shares.ProxyBodyBytesMax, logger, time);
         _writer = new(broker, _writes, logger, time);
         _schemas = new(askRegistry, time);
@@ -117,8 +118,5 @@ public sealed class RestProxy : IAsyncDisposable
             Math.Min(ConnectionsMax, shares.ProxyConnectionsBytes / ConnectionBytes / (hasTls ? 2 : 1));
         limits.MaxRequestBufferSize = RequestBufferBytes;
         limits.MaxRequestBodySize = shares.ProxyBodyBytesMax;
-
-        // An answer keeps its memory until it is read.
-        limits.MinResponseDataRate = new(bytesPerSecond: 4096, gracePeriod: TimeSpan.FromSeconds(10));
     }
 }

@@ -78,6 +78,22 @@ public sealed class BatchTests(ProxyCluster cluster)
     }
 
     [Fact]
+    public async Task A_restored_topic_takes_no_record_for_a_duplicate_of_one_before_its_deletion()
+    {
+        const string Same = """{"timestamp":"2024-01-01T00:00:00Z","value":{"type":"JSON","data":1}}""";
+        var topic = await cluster.AddTopicAsync(1, ("retention.ms", "-1"));
+        await cluster.Root().WriteRecordsAsync(topic, Same);
+        await cluster.Admin.DeleteTopicAsync(topic);
+        await cluster.Admin.UndeleteTopicAsync(
+            (await cluster.Admin.ListDeletedTopicsAsync()).Single(deleted => deleted.Name == topic));
+        await cluster.SettleAsync();
+
+        var reply = await cluster.Root().WriteRecordsAsync(topic, Same);
+
+        Assert.Equal((1, 2), ((int)reply.Json["offset"]!, await cluster.EndOfAsync(topic)));
+    }
+
+    [Fact]
     public async Task A_record_that_is_too_large_fails_alone_and_the_status_says_so()
     {
         var topic = await cluster.AddTopicAsync(1, ("max.message.bytes", "2000"));
@@ -119,7 +135,7 @@ public sealed class BatchTests(ProxyCluster cluster)
         var deep = $$"""{"records":[{"value":{{new string('[', 100)}}{{new string(']', 100)}}}]}""";
 
         (await cluster.Root().WriteAsync(topic, deep)).AssertRefused(422, "depth of 64");
-        (await cluster.Root().WriteValuesAsync(topic, new object[10_001])).AssertRefused(413, "10000 records");
+        (await cluster.Root().WriteValuesAsync(topic, new object[262_145])).AssertRefused(413, "262144 records");
         (await PackedAsync(new string(' ', 17 << 20))).AssertRefused(413, "16777216 bytes");
         Assert.Equal([0], (await PackedAsync("\uFEFF{\r\n\"records\": [{\"value\": 1}]}\r\n")).Offsets);
 

@@ -17,15 +17,17 @@ public sealed class ParserTests(ITestOutputHelper output)
     {
         for (var round = 0; round < 500; round++)
         {
-            var (key, value) = (Value(depth: 2), Value(depth: 4));
+            var (key, value) = (round % 5 == 0 ? Text() : Value(depth: 2), Value(depth: 4));
             var sent = new JsonObject { ["key"] = key, ["value"] = value };
             var body = new JsonObject { ["records"] = new JsonArray(sent) };
 
             var records = Enumerable.Range(0, 4)
-                .Select(_ => BatchBody.Read(Written(body), DataFormat.Json).Records.Single()).ToArray();
+                .Select(_ => BatchBody.Read(Written(body), DataFormat.Json, 1).Records.Single()).ToArray();
 
             Assert.All(records, record => Assert.True(JsonNode.DeepEquals(value, Parsed(record.Value))));
             Assert.All(records, record => Assert.True(JsonNode.DeepEquals(key, Parsed(record.Key))));
+            var raw = $$"""{"records":[{"key":{{key?.ToJsonString().Replace(@"\uD83D\uDE00", "😀") ?? "null"}}}]}""";
+            records = [.. records, .. BatchBody.Read(Encoding.UTF8.GetBytes(raw), DataFormat.Json, 1).Records];
             Assert.Single(records.Select(record => Convert.ToHexString(record.Key.Bytes?.ToArray() ?? [])).Distinct());
         }
 
@@ -91,7 +93,7 @@ public sealed class ParserTests(ITestOutputHelper output)
         {
             var refusal = round % 2 == 0
                 ? RecordBody.Read(Damaged(record)).Refusal
-                : Record.Exception(() => BatchBody.Read(Damaged(batch), (DataFormat)_random.Next(6)));
+                : Record.Exception(() => BatchBody.Read(Damaged(batch), (DataFormat)_random.Next(6), 9));
             new RecordSplitter().Split(Damaged(record), []);
 
             Assert.True(refusal is null or ProxyException, refusal?.ToString());

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.Sockets;
 using System.Text;
 using FastLog.Client;
 using FastLog.Load.Measuring;
@@ -38,7 +39,18 @@ internal static class RestProxy
         await stand.Admin.CreateTopicAsync(new(Topic, PartitionsCount), cancellationToken: trial.Cancellation);
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new(url) };
         await using var producer = new Producer(new() { BootstrapServers = stand.Addresses, LingerMs = 0 });
-        Case[] cases = [.. CasesOf("batches of 100", 100, callersCount: 32), .. CasesOf("single records", 1, 128)];
+        using var devices = new HttpClient(new SocketsHttpHandler { UseProxy = false, ConnectCallback = ConnectAsync })
+        {
+            BaseAddress = new(url),
+        };
+        Case[] cases =
+        [
+            .. CasesOf("batches of 100", 100, callersCount: 32),
+            .. CasesOf("single records", 1, callersCount: 128),
+            new(
+                "single records, HTTP from many addresses",
+                _ => MeasureAsync(trial, stand, 128, 1, OverHttp(devices, 1))),
+        ];
         foreach (var warming in cases)
         {
             await warming.RunAsync(0);
@@ -51,6 +63,15 @@ internal static class RestProxy
             new($"{name}, HTTP", _ => MeasureAsync(trial, stand, callersCount, count, OverHttp(http, count))),
             new($"{name}, Kafka", _ => MeasureAsync(trial, stand, callersCount, count, OverKafka(producer, count))),
         ];
+    }
+
+    // The proxy cannot put the records of different addresses into one batch, because ACLs may tell them apart.
+    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext to, CancellationToken cancellation)
+    {
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        socket.Bind(IPEndPoint.Parse($"127.1.{Random.Shared.Next(250)}.{Random.Shared.Next(1, 250)}:0"));
+        await socket.ConnectAsync(to.DnsEndPoint, cancellation);
+        return new NetworkStream(socket, ownsSocket: true);
     }
 
     private static string[][] KeysOfRequests(int recordsCount) =>

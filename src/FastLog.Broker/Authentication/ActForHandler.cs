@@ -10,7 +10,8 @@ namespace FastLog.Broker.Authentication;
 
 /// <summary>ActFor: a REST proxy names the caller whose requests follow, so that ACLs, quotas and <c>top</c> see that
 /// caller. It overlaps with no other request, so none is judged partly as one user's and partly as another's.</summary>
-internal sealed class ActForHandler : RequestHandler<ActForRequest, ActForResponse>
+/// <param name="nodesListener">The listener between brokers. No proxy comes to another.</param>
+internal sealed class ActForHandler(string nodesListener) : RequestHandler<ActForRequest, ActForResponse>
 {
     // The right is that of the node, and not of the caller that it has acted for until now.
     protected override bool IsDoneElsewhere => true;
@@ -20,7 +21,8 @@ internal sealed class ActForHandler : RequestHandler<ActForRequest, ActForRespon
         var former = context.State.Guest;
         context.State.Guest = null;
         var error = context.Connection.IsInProcess ? ErrorCode.None : context.Access?.Check(context) ?? ErrorCode.None;
-        if (error == ErrorCode.None && IPAddress.TryParse(request.Host, out var address))
+        var mayBeProxy = context.Connection.IsInProcess || context.Connection.ListenerName == nodesListener;
+        if (error == ErrorCode.None && mayBeProxy && IPAddress.TryParse(request.Host, out var address))
         {
             var principal = new KafkaPrincipal(request.PrincipalType, request.PrincipalName);
             context.State.Guest = new(new Requester(principal, ClientHost.Of(address)), address);

@@ -12,7 +12,10 @@ internal static class LoginApis
     [
         Api.OfAllNodes(ApiKey.SaslHandshake, Nothing, _ => new SaslHandshakeHandler()),
         Api.OfAllNodes(ApiKey.SaslAuthenticate, Nothing, _ => new SaslAuthenticateHandler()),
-        Api.OfBrokers(ApiKey.ActFor, Whole(ClusterAction), _ => new ActForHandler()),
+        Api.OfBrokers(
+            ApiKey.ActFor,
+            Whole(ClusterAction),
+            broker => new ActForHandler(broker.Config.Replication.InterBrokerListener)),
         Api.OfAllNodes(
             ApiKey.DescribeUserScramCredentials,
             Whole(Describe),

@@ -7,22 +7,26 @@ using System.Text;
 namespace FastLog.Broker.Authentication;
 
 /// <summary>
-/// Keeps the cost of HTTP's passwords low. Each request brings its password, and hashing one takes milliseconds. So a
-/// right password is remembered for as long as the cluster stores the same for its user. Others are hashed one at a
-/// time, and wrong ones take at most a quarter of a core.
+/// Keeps the cost of HTTP's passwords low. Each request brings its password, and hashing one takes milliseconds. So the
+/// outcome is remembered for as long as the cluster stores the same for that user. Passwords are hashed one at a time,
+/// and wrong ones take at most a quarter of a core.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore holds nothing unless its wait handle is asked for.")]
 internal sealed class PasswordChecks(TimeProvider time)
 {
-    private const int UsersMax = 100_000;
+    private const int RememberedMax = 20_000;
     private const int PauseFactor = 3;
 
+    // An address whose last passwords were all wrong is guessing. Its further checks would only hold connections.
+    private const int GuessesCount = 8;
+
     private readonly byte[] _key = RandomNumberGenerator.GetBytes(32);
-    private readonly ConcurrentDictionary<string, (byte[] Proof, byte[] Secret)> _right = new();
+    private readonly ConcurrentDictionary<UInt128, byte[]> _right = new();
+    private readonly ConcurrentDictionary<UInt128, byte[]> _wrong = new();
     private readonly SemaphoreSlim _turn = new(1);
 
     // An address has one check in the line for the turn, so one that guesses passwords delays mostly itself.
-    private readonly SemaphoreSlim[] _addresses = [.. Enumerable.Range(0, 256).Select(_ => new SemaphoreSlim(1))];
+    private readonly Line[] _lines = [.. Enumerable.Range(0, 256).Select(_ => new Line())];
 
     /// <summary>Checks a password, or finds that this was done.</summary>
     /// <param name="name">The user.</param>
@@ -33,46 +37,79 @@ internal sealed class PasswordChecks(TimeProvider time)
     public async ValueTask<byte[]?> CheckAsync(
         string name, string password, byte[] stored, IPAddress address, Func<byte[]?> check)
     {
-        var proof = HMACSHA256.HashData(_key, (byte[])[.. stored, .. Encoding.UTF8.GetBytes(password)]);
-        if (FindRight(name, proof) is { } known)
+        var text = $"{Convert.ToHexString(stored)} {name.Length} {name}{password}";
+        var proof = BitConverter.ToUInt128(HMACSHA256.HashData(_key, Encoding.UTF8.GetBytes(text)));
+        if (_right.TryGetValue(proof, out var secret) || _wrong.ContainsKey(proof))
         {
-            return known;
+            return secret;
         }
 
-        var line = _addresses[address.GetHashCode() & (_addresses.Length - 1)];
-        await line.WaitAsync().ConfigureAwait(false);
+        var line = _lines[address.GetHashCode() & (_lines.Length - 1)];
+        if (!await line.TryEnterAsync().ConfigureAwait(false))
+        {
+            return null;
+        }
+
         await _turn.WaitAsync().ConfigureAwait(false);
         try
         {
-            return FindRight(name, proof) ?? await HashAsync(name, proof, check).ConfigureAwait(false);
+            return _right.TryGetValue(proof, out secret) || _wrong.ContainsKey(proof)
+                ? secret
+                : await HashAsync(line, proof, check).ConfigureAwait(false);
         }
         finally
         {
             _turn.Release();
-            line.Release();
+            line.Leave();
         }
     }
 
-    private byte[]? FindRight(string name, byte[] proof) =>
-        _right.TryGetValue(name, out var right) && CryptographicOperations.FixedTimeEquals(right.Proof, proof)
-            ? right.Secret
-            : null;
-
-    private async Task<byte[]?> HashAsync(string name, byte[] proof, Func<byte[]?> check)
+    private async Task<byte[]?> HashAsync(Line line, UInt128 proof, Func<byte[]?> check)
     {
         var began = time.GetTimestamp();
-        if (check() is not { } secret)
+        var secret = check();
+        var outcomes = secret is null ? _wrong : _right;
+        if (outcomes.Count >= RememberedMax)
+        {
+            outcomes.Clear();
+        }
+
+        outcomes[proof] = secret ?? [];
+        line.WrongCount = secret is null ? line.WrongCount + 1 : 0;
+        if (secret is null)
         {
             await Task.Delay(PauseFactor * time.GetElapsedTime(began), time).ConfigureAwait(false);
-            return null;
         }
 
-        if (_right.Count >= UsersMax)
-        {
-            _right.Clear();
-        }
-
-        _right[name] = (proof, secret);
         return secret;
+    }
+
+    /// <summary>The checks of some addresses.</summary>
+    [SuppressMessage("Design", "CA1001", Justification = "A semaphore holds nothing without its wait handle.")]
+    private sealed class Line
+    {
+        private readonly SemaphoreSlim _turn = new(1);
+        private int _waitingCount;
+
+        /// <summary>How many passwords in a row were wrong.</summary>
+        public long WrongCount { get; set; }
+
+        private bool IsOverrun => WrongCount >= GuessesCount && Volatile.Read(ref _waitingCount) > GuessesCount;
+
+        public async Task<bool> TryEnterAsync()
+        {
+            Interlocked.Increment(ref _waitingCount);
+            await _turn.WaitAsync().ConfigureAwait(false);
+            Interlocked.Decrement(ref _waitingCount);
+            if (!IsOverrun)
+            {
+                return true;
+            }
+
+            Leave();
+            return false;
+        }
+
+        public void Leave() => _turn.Release();
     }
 }

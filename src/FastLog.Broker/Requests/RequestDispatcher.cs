@@ -162,6 +162,12 @@ public sealed class RequestDispatcher : IRequestProcessor
             return;
         }
 
+        if (state.Guest is not null && !Guest.MayAsk(handler.ApiKey))
+        {
+            response.CloseConnection($"{handler.ApiKey} cannot be asked for a caller of the REST proxy");
+            return;
+        }
+
         state.LastApi = handler.ApiKey;
         var context = new RequestContext(connection, header, response);
         if (Quotas is { AreSet: true } quotas)

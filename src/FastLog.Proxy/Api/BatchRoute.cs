@@ -24,15 +24,16 @@ internal sealed class BatchRoute(ArrivingBodies bodies, HeldBytes held, RecordIn
 
         using var reader = new BodyReader(call.Http, bodies);
         await reader.ReadToEndAsync();
-        using var memory = await held.TakeAsync(call.User.Principal, RecordIntake.CostOf(reader.Bytes), RoomPatience);
+        var cost = intake.CostOf(reader.Bytes, reader.Capacity);
+        using var memory = await held.TakeAsync(call.User.Principal, cost, RoomPatience);
         using var bytes = reader.Take(reader.Bytes.Length);
-        var body = BatchBody.Read(bytes.WrittenMemory, format);
+        var body = BatchBody.Read(bytes.WrittenMemory, format, intake.RecordsMax);
         body.Records.ForEach(record => record.Partition ??= usual);
 
         var submission = new Submission(call.User, topic, memory);
         await intake.WriteAsync(call.User, await intake.PrepareAsync(submission, body.Records), body.Records);
         call.Http.Response.StatusCode = Call.StatusOf(body.Records);
-        await Call.AnswerAsync(call.Http.Response, Call.OfVersion2, json => WriteAnswer(json, body, submission));
+        await Call.AnswerAsync(call.Http.Response, Call.OfVersion2, json => WriteAnswer(json, body, submission), held);
     }
 
     private static void WriteAnswer(Utf8JsonWriter json, BatchBody body, Submission submission)

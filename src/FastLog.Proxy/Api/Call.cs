@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using FastLog.Broker.Authorization;
 using FastLog.Proxy.Bodies;
+using FastLog.Proxy.Memory;
 using FastLog.Records;
 using Microsoft.AspNetCore.Http;
 
@@ -48,8 +49,9 @@ internal sealed record Call(HttpContext Http, HttpUser User, Func<HttpContext, T
         json.WriteString("message"u8, refusal.Message);
     }
 
-    /// <summary>Sends a whole answer.</summary>
-    public static async Task AnswerAsync(HttpResponse response, string contentType, Action<Utf8JsonWriter> write)
+    /// <summary>Sends a whole answer. If memory is held for it, a caller that does not read it is closed.</summary>
+    public static async Task AnswerAsync(
+        HttpResponse response, string contentType, Action<Utf8JsonWriter> write, HeldBytes? held = null)
     {
         using var bytes = new PooledBufferWriter();
         using (var json = new Utf8JsonWriter(bytes, JsonOptions))
@@ -57,18 +59,20 @@ internal sealed record Call(HttpContext Http, HttpUser User, Func<HttpContext, T
             write(json);
         }
 
-        await AnswerAsync(response, contentType, bytes.WrittenMemory);
+        await AnswerAsync(response, contentType, bytes.WrittenMemory, held);
     }
 
     /// <summary>The same with bytes that are JSON already.</summary>
-    public static async Task AnswerAsync(HttpResponse response, string contentType, ReadOnlyMemory<byte> bytes)
+    public static async Task AnswerAsync(
+        HttpResponse response, string contentType, ReadOnlyMemory<byte> bytes, HeldBytes? held = null)
     {
         // Kestrel copies what it is given, so a slow reader gets it in pieces.
         const int PieceBytes = 64 * 1024;
         (response.ContentType, response.ContentLength) = (contentType, bytes.Length);
         for (; !bytes.IsEmpty; bytes = bytes[Math.Min(bytes.Length, PieceBytes)..])
         {
-            await response.BodyWriter.WriteAsync(bytes[..Math.Min(bytes.Length, PieceBytes)]);
+            var sending = response.BodyWriter.WriteAsync(bytes[..Math.Min(bytes.Length, PieceBytes)]);
+            await (held?.WaitForReaderAsync(sending, response.HttpContext.Abort) ?? new(sending.AsTask()));
         }
     }
 }

@@ -57,18 +57,20 @@ internal sealed class ReadRoutes(
                 continue;
             }
 
+            // The user may have been deleted while the request waited.
+            _ = wait > TimeSpan.Zero ? await call.IdentifyAsync(call.Http) : null;
             using var memory = page.IsEmpty ? null : held.TryTake(call.User.Principal, page.HeldBytes);
             if (page.IsEmpty || memory is not null)
             {
                 var type = $"application/vnd.kafka.{(format == DataFormat.Json ? "json" : "binary")}.v2+json";
-                await Call.AnswerAsync(call.Http.Response, type, page.Finish());
+                await Call.AnswerAsync(call.Http.Response, type, page.Finish(), held);
                 return;
             }
 
             // Waiting with the records in hand would take the very memory that is short.
-            (offset, var left) = (from, BrokerCalls.Patience - time.GetElapsedTime(began));
+            offset = from;
             page.Clear();
-            await held.WhenRoomAsync(call.User.Principal, left > TimeSpan.Zero ? left : throw HeldBytes.Shortage());
+            await held.WhenRoomAsync(call.User.Principal, began, BrokerCalls.Patience);
         }
     }
 

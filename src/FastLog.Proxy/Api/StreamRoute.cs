@@ -4,6 +4,7 @@ using System.Threading.Channels;
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Proxying;
 using FastLog.Metadata.Images;
+using FastLog.Protocol;
 using FastLog.Proxy.Bodies;
 using FastLog.Proxy.Brokers;
 using FastLog.Proxy.Memory;
@@ -119,6 +120,7 @@ internal sealed class StreamRoute(
     {
         try
         {
+            end.Token.ThrowIfCancellationRequested();
             var reading = reader.ReadAsync(end.Token);
             var idleMs = broker.Config.ConnectionsIdleMsMax;
             await using var idle = reading.IsCompleted || idleMs is <= 0 or > int.MaxValue ? null : time.CreateTimer(
@@ -137,19 +139,33 @@ internal sealed class StreamRoute(
     private async ValueTask<Group> SubmitAsync(
         HttpUser user, string topicName, BodyReader reader, int bytesCount, List<Range> found, bool isLast)
     {
-        var cost = RecordIntake.CostOf(reader.Bytes[..bytesCount]);
+        var cost = intake.CostOf(reader.Bytes[..bytesCount], reader.Capacity);
         var memory = await held.TakeAsync(user.Principal, cost, BrokerCalls.Patience);
         var submission = new Submission(user, topicName, memory);
         var group = new Group([], isLast) { Submission = submission, Bytes = reader.Take(bytesCount) };
         try
         {
-            TopicImage? topic = null;
+            var (topic, ofAll) = (default(TopicImage), default(ProxyException));
             List<SentRecord> ready = [];
             foreach (var range in found)
             {
                 var record = RecordBody.Read(group.Bytes.WrittenMemory[range]);
                 group.Records.Add(record);
-                topic = await PrepareAsync(submission, record, ready, topic);
+                try
+                {
+                    if ((record.Refusal ??= ofAll) is null)
+                    {
+                        topic = await intake.PrepareAsync(submission, [record]);
+                        ready.Add(record);
+                    }
+                }
+                catch (ProxyException refusal)
+                {
+                    // Each further record would ask about the topic again, or wait as long for the cluster.
+                    record.Refusal = refusal;
+                    ofAll = refusal is { Code: not ErrorCode.None }
+                        or { Error: ProxyError.TopicNotFound or ProxyError.RetriableKafkaError } ? refusal : null;
+                }
             }
 
             return topic is null ? group : group with { Written = intake.WriteAsync(user, topic, ready) };
@@ -159,25 +175,6 @@ internal sealed class StreamRoute(
             group.Dispose();
             throw;
         }
-    }
-
-    private async ValueTask<TopicImage?> PrepareAsync(
-        Submission submission, SentRecord record, List<SentRecord> ready, TopicImage? topic)
-    {
-        try
-        {
-            if (record.Refusal is null)
-            {
-                topic = await intake.PrepareAsync(submission, [record]);
-                ready.Add(record);
-            }
-        }
-        catch (ProxyException refusal)
-        {
-            record.Refusal = refusal;
-        }
-
-        return topic;
     }
 
     // Writing to a caller that has left does nothing, so this goes on until all records have their results.
@@ -204,7 +201,7 @@ internal sealed class StreamRoute(
                     response.BodyWriter.Write("\r\n"u8);
                 }
 
-                await response.BodyWriter.FlushAsync();
+                await held.WaitForReaderAsync(response.BodyWriter.FlushAsync(), http.Abort);
             }
         }
     }

@@ -9,8 +9,6 @@ namespace FastLog.Proxy.Bodies;
 /// <param name="ValueSchema">That of all values; null for none.</param>
 internal sealed record BatchBody(List<SentRecord> Records, SchemaChoice? KeySchema, SchemaChoice? ValueSchema)
 {
-    public const int RecordsMax = 10_000;
-
     private static readonly string[] Fields =
         ["records", "key_schema", "key_schema_id", "value_schema", "value_schema_id"];
 
@@ -18,7 +16,7 @@ internal sealed record BatchBody(List<SentRecord> Records, SchemaChoice? KeySche
 
     /// <summary>Reads a body, and changes its bytes. The records refer to them.</summary>
     /// <exception cref="ProxyException">It is malformed.</exception>
-    public static BatchBody Read(ReadOnlyMemory<byte> bytes, DataFormat format)
+    public static BatchBody Read(ReadOnlyMemory<byte> bytes, DataFormat format, int recordsMax)
     {
         List<SentRecord> records = [];
         var (key, value) = (new SchemaChoice(format), new SchemaChoice(format));
@@ -46,7 +44,7 @@ internal sealed record BatchBody(List<SentRecord> Records, SchemaChoice? KeySche
                     default:
                         json.ExpectArray("\"records\"");
                         isInRecords = true;
-                        ReadRecords(ref json, format, records);
+                        ReadRecords(ref json, format, records, recordsMax);
                         break;
                 }
             }
@@ -66,13 +64,13 @@ internal sealed record BatchBody(List<SentRecord> Records, SchemaChoice? KeySche
         static SchemaChoice? Given(SchemaChoice choice) => choice is { Id: null, Text: null } ? null : choice;
     }
 
-    private static void ReadRecords(ref BodyJson json, DataFormat format, List<SentRecord> records)
+    private static void ReadRecords(ref BodyJson json, DataFormat format, List<SentRecord> records, int recordsMax)
     {
         while (json.NextItem())
         {
-            if (records.Count == RecordsMax)
+            if (records.Count == recordsMax)
             {
-                throw new ProxyException(ProxyError.TooLarge, $"A request may have {RecordsMax} records at most.");
+                throw new ProxyException(ProxyError.TooLarge, $"A request may have {recordsMax} records here.");
             }
 
             json.ExpectObject("A record");

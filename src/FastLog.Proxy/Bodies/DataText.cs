@@ -31,7 +31,7 @@ internal static class DataText
             {
                 DataFormat.Binary => FromBase64(FromString(text, field, "a string in base64"), field),
                 DataFormat.String => FromString(text, field, "a string"),
-                DataFormat.Json when field == "key" && text.Span.Contains((byte)'\\') => WithPlainEscapes(text),
+                DataFormat.Json when field == "key" && !IsPlain(text.Span) => WithPlainEscapes(text),
                 DataFormat.Json => WithoutSpaces(text),
                 _ => text,
             };
@@ -41,6 +41,9 @@ internal static class DataText
             throw HalfOfPair(e);
         }
     }
+
+    private static bool IsPlain(ReadOnlySpan<byte> json) =>
+        !json.Contains((byte)'\\') && !json.ContainsAnyExceptInRange((byte)0, (byte)'~');
 
     private static Memory<byte> FromString(Memory<byte> json, string field, string wanted)
     {

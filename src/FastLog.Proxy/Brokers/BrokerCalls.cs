@@ -27,12 +27,12 @@ internal sealed class BrokerCalls(ProxyAccess broker, int connectionsMax, ILogge
     /// <summary>The pause before a request is sent again.</summary>
     public static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(100);
 
-    // The last versions that name topics.
-    private const short VersionMax = 12;
+    // A reader means whichever topic has the name now, and this is the last Fetch that takes names.
+    private const short FetchVersionMax = 12;
 
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(250);
 
-    private readonly BlockPool _blocks = new(connectionsMax * BlockPool.LargestPooledBytes / 2);
+    private readonly BlockPool _blocks = new(connectionsMax * BlockPool.MediumBytes * 2);
     private readonly ConcurrentDictionary<int, Pool> _pools = new();
     private volatile bool _isDisposed;
 
@@ -67,7 +67,8 @@ internal sealed class BrokerCalls(ProxyAccess broker, int connectionsMax, ILogge
             line = await pool.TakeIdleAsync(who) ?? await OpenAsync(brokerId, end.Token);
             await line.ActForAsync(who, brokerId, end.Token);
             isSent = true;
-            var result = await line.Connection.RequestAsync(request, Read, end.Token, VersionMax);
+            var versionMax = request.ApiKey == ApiKey.Fetch ? FetchVersionMax : short.MaxValue;
+            var result = await line.Connection.RequestAsync(request, Read, end.Token, versionMax);
             line = pool.TryKeep(line) ? null : line;
             return new(result, ErrorCode.None, null, isSent);
         }

@@ -36,6 +36,9 @@ internal sealed class BodyReader : IDisposable
     /// <summary>What was read and not yet taken.</summary>
     public ReadOnlySpan<byte> Bytes => _bytes.WrittenSpan;
 
+    /// <summary>The size of the buffer that they lie in.</summary>
+    public int Capacity => _bytes.Capacity;
+
     public bool IsAtEnd => _unreadBytes == 0;
 
     /// <summary>Whether only a few bytes are still to come, such as the end of a line.</summary>

@@ -1,3 +1,4 @@
+using System.IO.Pipelines;
 using FastLog.Security;
 
 namespace FastLog.Proxy.Memory;
@@ -8,9 +9,14 @@ namespace FastLog.Proxy.Memory;
 /// </summary>
 internal sealed class HeldBytes(long bytesMax, TimeProvider time)
 {
+    private const int StillLooksMax = 12;
+
+    private static readonly TimeSpan StillTime = TimeSpan.FromSeconds(5);
+
     private readonly Lock _gate = new();
     private readonly Dictionary<KafkaPrincipal, long> _byUser = [];
     private long _bytes;
+    private long _refusalsCount;
     private TaskCompletionSource? _released;
 
     public static ProxyException Shortage() => new(
@@ -25,6 +31,7 @@ internal sealed class HeldBytes(long bytesMax, TimeProvider time)
         {
             if (!HasRoomFor(user))
             {
+                _refusalsCount++;
                 return null;
             }
 
@@ -38,30 +45,52 @@ internal sealed class HeldBytes(long bytesMax, TimeProvider time)
     /// <exception cref="ProxyException">There was none in that time.</exception>
     public async ValueTask<Lease> TakeAsync(KafkaPrincipal user, long bytes, TimeSpan patience)
     {
-        for (var began = time.GetTimestamp(); ;)
+        for (var began = time.GetTimestamp(); ; await WhenRoomAsync(user, began, patience))
         {
             if (TryTake(user, bytes) is { } lease)
             {
                 return lease;
             }
-
-            var left = patience - time.GetElapsedTime(began);
-            await (left > TimeSpan.Zero ? WhenRoomAsync(user, left) : throw Shortage());
         }
     }
 
-    /// <summary>Waits until it is worth asking again, or until that time is over.</summary>
-    public async Task WhenRoomAsync(KafkaPrincipal user, TimeSpan patience)
+    /// <summary>Waits until the user may have more.</summary>
+    /// <exception cref="ProxyException">That has not come about within that time after that timestamp.</exception>
+    public async Task WhenRoomAsync(KafkaPrincipal user, long began, TimeSpan patience)
     {
-        Task released;
-        lock (_gate)
+        while (FindWait(user) is { } released)
         {
-            released = HasRoomFor(user)
-                ? Task.CompletedTask
-                : (_released ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+            var left = patience - time.GetElapsedTime(began);
+            await released.WaitAsync(left > TimeSpan.Zero ? left : throw Shortage(), time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>Waits for a caller to read a piece of an answer whose records count here. A caller that does not is
+    /// closed after five seconds if somebody finds no room meanwhile, and otherwise after a minute.</summary>
+    public async ValueTask WaitForReaderAsync(ValueTask<FlushResult> sending, Action close)
+    {
+        var (sent, refusalsCount) = (sending.AsTask(), Volatile.Read(ref _refusalsCount));
+        for (var looks = 1; !sent.IsCompleted; looks++)
+        {
+            await ((Task)sent).WaitAsync(StillTime, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!sent.IsCompleted && (looks >= StillLooksMax || refusalsCount != Volatile.Read(ref _refusalsCount)))
+            {
+                close();
+            }
         }
 
-        await released.WaitAsync(patience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await sent;
+    }
+
+    private Task? FindWait(KafkaPrincipal user)
+    {
+        lock (_gate)
+        {
+            return HasRoomFor(user)
+                ? null
+                : (_released ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+        }
     }
 
     private bool HasRoomFor(KafkaPrincipal user) => _byUser.GetValueOrDefault(user) < bytesMax - _bytes;

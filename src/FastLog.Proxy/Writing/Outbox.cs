@@ -146,7 +146,7 @@ internal sealed class Outbox(RecordWriter writer, Requester who, TopicImage topi
 
     private async Task<BrokerCalls.Answer<Dictionary<int, Entry>>> AskAsync(int leader, List<PartitionLine> lines)
     {
-        var data = new ProduceRequest.TopicProduceData { Name = topic.Name };
+        var data = new ProduceRequest.TopicProduceData { TopicId = topic.Id };
         foreach (var line in lines)
         {
             if ((line.Slot ??= await writer.Slots.TakeAsync(topic.Id, line.Partition)) is not { } slot)

@@ -48,8 +48,8 @@ internal sealed class PartitionLine(int partition) : IDisposable
     /// <summary>At least the size of the batch that <see cref="Choose"/> has chosen.</summary>
     public int BatchBytes { get; private set; }
 
-    /// <summary>When that batch is given up.</summary>
-    public long Deadline => _batch[0].Delivery.Deadline;
+    /// <summary>When that batch is given up: its newest record must have had its time too.</summary>
+    public long Deadline => _batch[^1].Delivery.Deadline;
 
     public void Add(SentRecord record, Delivery delivery) => _waiting.AddLast((record, delivery));
 

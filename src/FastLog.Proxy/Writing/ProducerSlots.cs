@@ -35,8 +35,9 @@ internal sealed class ProducerSlots(ProxyAccess broker, TimeProvider time)
     private static readonly TimeSpan RestMax = TimeSpan.FromMinutes(5);
 
     private readonly Lock _gate = new();
-    private readonly List<long> _ids = [];
-    private readonly Dictionary<(Guid TopicId, int Partition), Shelf> _shelves = [];
+
+    // No two topics share an id. A restored topic has a new topic id, but remembers the producers of its old one.
+    private readonly Dictionary<Guid, TopicSlots> _topics = [];
     private int _sweepCount;
 
     /// <summary>A slot that nobody else has; null if the controller gives no producer id now.</summary>
@@ -46,7 +47,7 @@ internal sealed class ProducerSlots(ProxyAccess broker, TimeProvider time)
         {
             lock (_gate)
             {
-                if (TryTake(ShelfOf(topicId, partition)) is { } slot)
+                if (TryTake(SlotsOf(topicId), partition) is { } slot)
                 {
                     return slot;
                 }
@@ -59,7 +60,7 @@ internal sealed class ProducerSlots(ProxyAccess broker, TimeProvider time)
 
             lock (_gate)
             {
-                _ids.Add(id);
+                SlotsOf(topicId).Ids.Add(id);
             }
         }
     }
@@ -69,12 +70,13 @@ internal sealed class ProducerSlots(ProxyAccess broker, TimeProvider time)
         slot.RestsSince = time.GetTimestamp();
         lock (_gate)
         {
-            ShelfOf(topicId, partition).Free.Push(slot);
+            _topics.GetValueOrDefault(topicId)?.Shelves.GetValueOrDefault(partition)?.Free.Push(slot);
         }
     }
 
-    private ProducerSlot? TryTake(Shelf shelf)
+    private ProducerSlot? TryTake(TopicSlots topic, int partition)
     {
+        var shelf = topic.Shelves.GetValueOrDefault(partition) ?? (topic.Shelves[partition] = new());
         while (shelf.Free.TryPop(out var slot))
         {
             if (time.GetElapsedTime(slot.RestsSince) > RestMax)
@@ -88,36 +90,37 @@ internal sealed class ProducerSlots(ProxyAccess broker, TimeProvider time)
             }
         }
 
-        return shelf.IdsCount < _ids.Count ? new(_ids[shelf.IdsCount++]) : null;
+        return shelf.IdsCount < topic.Ids.Count ? new(topic.Ids[shelf.IdsCount++]) : null;
     }
 
-    private Shelf ShelfOf(Guid topicId, int partition)
+    private TopicSlots SlotsOf(Guid topicId)
     {
-        if (_shelves.TryGetValue((topicId, partition), out var shelf))
+        if (_topics.TryGetValue(topicId, out var topic))
         {
-            return shelf;
+            return topic;
         }
 
-        if (_shelves.Count >= _sweepCount)
+        if (_topics.Count >= _sweepCount)
         {
-            var image = broker.Image;
-            foreach (var deleted in _shelves.Keys.Where(key => image.FindTopic(key.TopicId) is null))
+            foreach (var deleted in _topics.Keys.Where(id => broker.Image.FindTopic(id) is null))
             {
-                _shelves.Remove(deleted);
+                _topics.Remove(deleted);
             }
 
-            _sweepCount = 2 * _shelves.Count;
+            _sweepCount = 2 * _topics.Count;
         }
 
-        return _shelves[(topicId, partition)] = new();
+        return _topics[topicId] = new([], []);
     }
+
+    private sealed record TopicSlots(List<long> Ids, Dictionary<int, Shelf> Shelves);
 
     /// <summary>The slots of one partition.</summary>
     private sealed class Shelf
     {
         public Stack<ProducerSlot> Free { get; } = new();
 
-        /// <summary>How many of the node's ids it has had.</summary>
+        /// <summary>How many of the topic's ids it has had.</summary>
         public int IdsCount { get; set; }
     }
 }

@@ -27,14 +27,17 @@ internal sealed record Submission(HttpUser User, string Topic, HeldBytes.Lease M
 
 /// <summary>Takes records from their parsed form to the writer: schemas, the topic, partitions and times.</summary>
 internal sealed class RecordIntake(
-    TopicFinder topics, RecordSchemas schemas, RecordWriter writer, int grownBytesMax, TimeProvider time)
+    TopicFinder topics, RecordSchemas schemas, RecordWriter writer, int bodyBytesMax, TimeProvider time)
 {
     // The objects of a record or a header, and its part of the answer.
     private const int BytesPerObject = 400;
 
+    /// <summary>How many records one request may have. Those of a log shipper have some 64 bytes each.</summary>
+    public int RecordsMax => bodyBytesMax / 64;
+
     /// <summary>What a body counts until it is answered: its buffer, its batches, and its objects.</summary>
-    public static long CostOf(ReadOnlySpan<byte> body) =>
-        (3L * body.Length) + (BytesPerObject * (1L + Math.Min(body.Count((byte)'{'), BatchBody.RecordsMax)));
+    public long CostOf(ReadOnlySpan<byte> body, int bufferBytes) =>
+        bufferBytes + (2L * body.Length) + (BytesPerObject * (1L + Math.Min(body.Count((byte)'{'), RecordsMax)));
 
     /// <summary>Makes records ready for the writer, all or none. It has no effect on the cluster unless all fit their
     /// schemas.</summary>
@@ -123,10 +126,10 @@ internal sealed class RecordIntake(
             // Defaults can make a record far longer than its JSON.
             var framed = WireFormat.Frame(schema.Id, schema.Parsed.FromJson(Encoding.UTF8.GetString(json.Span)));
             submission.GrownBytes += Math.Max(0, framed.Length - (2L * json.Length) - WireFormat.HeaderSize);
-            return submission.GrownBytes <= grownBytesMax
+            return submission.GrownBytes <= bodyBytesMax
                 ? new(framed, schema.Format, choice)
                 : throw new ProxyException(
-                    ProxyError.TooLarge, $"With their schemas the records would have over {grownBytesMax} bytes.");
+                    ProxyError.TooLarge, $"With their schemas the records would have over {bodyBytesMax} bytes.");
         }
         catch (SchemaException e)
         {

@@ -69,8 +69,12 @@ public sealed class HttpLogins(RegistryAccess broker, string listenerName, strin
         {
             // A reason quotes nothing of the token, so it is safe in the log and in a header.
             logger.LogInformation("{Name}: the login from {Address} failed: {Reason}", endpoint, address, e.Message);
-            response.Headers.WWWAuthenticate =
-                $"{BearerChallenge}, error=\"invalid_token\", error_description=\"{e.Message}\"";
+            if (!response.HasStarted)
+            {
+                response.Headers.WWWAuthenticate =
+                    $"{BearerChallenge}, error=\"invalid_token\", error_description=\"{e.Message}\"";
+            }
+
             throw new AuthenticationException($"The login failed: {e.Message}.", e);
         }
     }
