@@ -44,10 +44,9 @@ public static partial class TimeText
                     + "those, or ISO 8601 such as 2026-01-31T12:00:00Z");
         }
 
-        if (Ago().Match(text) is { Success: true } ago)
+        if (MsAgo(text) is { } agoMs)
         {
             // No record is older than 1970, so every earlier time means the same.
-            var agoMs = ago.Groups["count"].Captures.Zip(ago.Groups["unit"].Captures, MsOf).Sum();
             return (long)Math.Max(0, now.ToUnixTimeMilliseconds() - agoMs);
         }
 
@@ -70,10 +69,20 @@ public static partial class TimeText
         FormatException Refusal(string reason) => new($"{name} {text}: {reason}");
     }
 
+    /// <summary>A length of time such as 7d or 1h30m, in ms.</summary>
+    /// <exception cref="FormatException">The text is no such length, or it is 0.</exception>
+    public static long ParseDuration(string text, string name) => MsAgo($"-{text}") is >= 1 and var ms && ms <= LastMs
+        ? (long)ms
+        : throw new FormatException($"{name} {text}: give a time above 0, such as 7d or 1h30m (units ms, s, m, h, d, w)");
+
     /// <summary>A time as ISO 8601 in UTC, which <see cref="Parse"/> reads back.</summary>
     public static string Show(long timestampMs) => DateTimeOffset
         .FromUnixTimeMilliseconds(Math.Min(timestampMs, LastMs))
         .ToString("yyyy-MM-dd'T'HH:mm:ss.FFF'Z'", CultureInfo.InvariantCulture);
+
+    private static double? MsAgo(string text) => Ago().Match(text) is { Success: true } ago
+        ? ago.Groups["count"].Captures.Zip(ago.Groups["unit"].Captures, MsOf).Sum()
+        : null;
 
     private static double MsOf(Capture count, Capture unit) =>
         double.Parse(count.Value, CultureInfo.InvariantCulture) * unit.Value switch

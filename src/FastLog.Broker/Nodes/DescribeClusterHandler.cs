@@ -96,10 +96,13 @@ internal sealed class DescribeClusterHandler(IBrokerView view, DescribedNodes en
 
         if (request.IncludeBuilds && context.OperationsOnCluster() != 0)
         {
-            foreach (var node in NodeVersion.AllIn(view.Image))
+            var image = view.Image;
+            foreach (var node in NodeVersion.AllIn(image))
             {
                 var entry = response.Builds.Add();
                 (entry.NodeId, entry.SoftwareVersion) = node;
+                entry.IncarnationId = image.FindBroker(node.NodeId)?.IncarnationId
+                    ?? image.Controllers.First(controller => controller.Id == node.NodeId).IncarnationId;
             }
         }
 

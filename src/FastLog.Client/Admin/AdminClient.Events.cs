@@ -30,6 +30,11 @@ public sealed partial class AdminClient
             },
             cancellationToken);
 
+    /// <summary>Asks at one address what shows the restart of a node; null unless the answer comes soon.</summary>
+    internal Task<DescribeClusterResponse?> TryDescribeProcessesAsync(
+        BrokerEndpoint broker, CancellationToken cancellationToken) =>
+        TryDescribeAsync(broker, new() { IncludeBuilds = true, IncludeEvents = true }, cancellationToken);
+
     private static EventSeverity SeverityOf(sbyte level) => (LogLevel)level switch
     {
         < LogLevel.Warning => EventSeverity.Info,

@@ -64,6 +64,8 @@ public sealed partial class Controller
         if (response.ErrorCode == ErrorCode.None)
         {
             ExpectMoreBrokers();
+
+            // 'cluster restart' reads the broker and its epoch from this event's text.
             _logger.LogInformation(
                 isRepeated ? default : ClusterEvents.Of("broker-registered"),
                 "Broker {BrokerId} registered with epoch {Epoch}",

@@ -58,6 +58,36 @@ internal static class CapacityOutput
         }
     }
 
+    public static void WriteEstimate(MachineEstimate estimate, TextWriter writer)
+    {
+        writer.WriteLine(ShownText.Of(estimate.Summary));
+        if (estimate.Machines is null)
+        {
+            return;
+        }
+
+        var table = new TextTable()
+            .Text("RESOURCE").Number("NEEDED").Number("ONE-MACHINE").Number("PLANNED-USE").Number("MACHINES");
+        foreach (var need in estimate.Needs)
+        {
+            Func<double, string?> show = need.Resource == MachineEstimate.DiskSpace
+                ? bytes => ByteSize.Show((long)bytes)
+                : Resource.ShowRate;
+            table.Row(
+                need.Resource, show(need.Total), show(need.OfMachine), Percent(need.PlannedShare),
+                Show(Math.Ceiling(10 * need.Machines) / 10, "0.0"));
+        }
+
+        writer.WriteLine();
+        table.WriteTo(writer);
+        writer.WriteLine();
+        writer.WriteLine("Assumptions:");
+        foreach (var assumption in estimate.Assumptions)
+        {
+            writer.WriteLine($"- {assumption}");
+        }
+    }
+
     private static (string Kind, string? Device) RowOf(ResourceUse use) =>
         (use.Kind is Resource.DiskBytes or Resource.DiskIops ? Resource.Disk : use.Kind, use.Device);
 

@@ -5,6 +5,7 @@ using FastLog.Server.Commands.Demo;
 using FastLog.Server.Commands.Health;
 using FastLog.Server.Commands.Moves;
 using FastLog.Server.Commands.Repair;
+using FastLog.Server.Commands.Restart;
 using FastLog.Server.Commands.Restore;
 using FastLog.Server.Commands.Zones;
 
@@ -21,6 +22,7 @@ internal static class ClusterCommand
         ClusterHealthCommand.Create(),
         EventsCommand.Create(),
         SafeToStopCommand.Create(),
+        RestartCommand.Create(),
         Quorum(),
         ElectCommand.Create(),
         ReassignCommand.Create(),

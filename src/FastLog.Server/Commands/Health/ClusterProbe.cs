@@ -3,8 +3,8 @@ using FastLog.Operations.Presence;
 
 namespace FastLog.Server.Commands.Health;
 
-/// <summary>How <c>cluster health</c> and <c>safe-to-stop</c> run their checks: with a client of their own, after a
-/// roll call, and once more if the controller is lost meanwhile.</summary>
+/// <summary>How <c>cluster health</c>, <c>safe-to-stop</c> and <c>restart</c> run their checks: with a client of their
+/// own, after a roll call, and once more if the controller is lost meanwhile.</summary>
 internal static class ClusterProbe
 {
     private const int AnswerTimeoutMs = 10_000;
@@ -15,10 +15,18 @@ internal static class ClusterProbe
     /// <param name="name">The check that fails if the cluster does not answer.</param>
     /// <param name="checkAsync">What follows a roll call.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public static async Task<CheckReport> RunAsync(
+    public static Task<CheckReport> RunAsync(
         ClientOptions options,
         string name,
         Func<AdminClient, Attendance, CancellationToken, Task<CheckReport>> checkAsync,
+        CancellationToken cancellationToken) =>
+        RunAsync(options, checkAsync, failure => CheckReport.Of([Unanswered.Check(name, failure)]), cancellationToken);
+
+    /// <summary>The same for any result, where <paramref name="unanswered"/> stands in for a missing answer.</summary>
+    public static async Task<T> RunAsync<T>(
+        ClientOptions options,
+        Func<AdminClient, Attendance, CancellationToken, Task<T>> checkAsync,
+        Func<KafkaException, T> unanswered,
         CancellationToken cancellationToken)
     {
         options = options with { RequestTimeoutMs = AnswerTimeoutMs, ApiTimeoutMs = AnswerTimeoutMs };
@@ -46,7 +54,7 @@ internal static class ClusterProbe
         }
         catch (KafkaException e)
         {
-            return CheckReport.Of([Unanswered.Check(name, e)]);
+            return unanswered(e);
         }
     }
 

@@ -85,10 +85,7 @@ internal static class SafeToStopCommand
             return [HealthCheck.Failed("node", $"there is no node {nodeId}", $"Nodes: {HealthCheck.Some(known)}.")];
         }
 
-        // A node that has just died is still listed as in sync.
-        var away = brokers.Where(broker => attendance.StatusOf(broker) != BrokerStatus.Running)
-            .Select(broker => broker.NodeId);
-        var checks = new StopChecks(nodeId, [.. away.Union(attendance.MissingVoters).Except([nodeId])]);
+        var checks = StopChecks.Of(nodeId, attendance);
 
         // A broker that is not listed may only lack this listener.
         if (brokers.Any(broker => broker.NodeId == nodeId && broker.IsFenced))

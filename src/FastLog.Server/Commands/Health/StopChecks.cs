@@ -1,5 +1,6 @@
 using FastLog.Client;
 using FastLog.Cluster.Health;
+using FastLog.Operations.Presence;
 
 namespace FastLog.Server.Commands.Health;
 
@@ -14,6 +15,20 @@ internal sealed class StopChecks(int nodeId, IReadOnlyCollection<int> away)
     // A voter that follows fetches twice a second. One that has just died must not count.
     private const long VoterSilenceMsMax = 2_000;
 
+    /// <summary>The checks for a node after a roll call.</summary>
+    public static StopChecks Of(int nodeId, Attendance attendance)
+    {
+        // A node that has just died is still listed as in sync.
+        var away = attendance.Brokers.Where(broker => attendance.StatusOf(broker) != BrokerStatus.Running)
+            .Select(broker => broker.NodeId);
+        return new(nodeId, [.. away.Union(attendance.MissingVoters).Except([nodeId])]);
+    }
+
+    /// <summary>Whether a time of a voter is as recent as that of one that follows. The leader's own time is its
+    /// present, whatever the clock says here.</summary>
+    public static bool IsRecent(QuorumDescription quorum, QuorumReplica voter, long timeMs) =>
+        voter.NodeId == quorum.LeaderId || quorum.Voters.Max(one => one.LastFetchMs) - timeMs <= VoterSilenceMsMax;
+
     /// <summary>Whether a majority of the voters is left that has caught up.</summary>
     public HealthCheck Quorum(QuorumDescription quorum)
     {
@@ -23,12 +38,10 @@ internal sealed class StopChecks(int nodeId, IReadOnlyCollection<int> away)
             return HealthCheck.Ok(Name, $"node {nodeId} is not a voter");
         }
 
-        // The leader's own time is its present, whatever the clock says here.
-        var nowMs = quorum.Voters.Max(voter => voter.LastFetchMs);
         var others = quorum.Voters.Where(voter => voter.NodeId != nodeId).ToList();
         var behind = others
             .Where(voter => voter.NodeId != quorum.LeaderId
-                && (away.Contains(voter.NodeId) || nowMs - voter.LastCaughtUpMs > VoterSilenceMsMax))
+                && (away.Contains(voter.NodeId) || !IsRecent(quorum, voter, voter.LastCaughtUpMs)))
             .Select(voter => voter.NodeId).ToList();
         var (left, majority) = (others.Count - behind.Count, (quorum.Voters.Count / 2) + 1);
         var reason = $"{left} of {quorum.Voters.Count} controllers would be left in sync, and {majority} are needed";

@@ -18,6 +18,7 @@ using FastLog.Schemas;
 using FastLog.Schemas.Rest;
 using FastLog.Security.Authorization;
 using FastLog.Server.Commands.Acls;
+using FastLog.Server.Commands.Capacity;
 using FastLog.Server.Commands.Clients;
 using FastLog.Server.Commands.Health;
 using FastLog.Server.Commands.Mirrors;
@@ -25,6 +26,7 @@ using FastLog.Server.Commands.Moves;
 using FastLog.Server.Commands.Profiles;
 using FastLog.Server.Commands.Quotas;
 using FastLog.Server.Commands.Repair;
+using FastLog.Server.Commands.Restart;
 using FastLog.Server.Commands.Restore;
 using FastLog.Server.Commands.Schemas;
 using FastLog.Server.Commands.Share;
@@ -98,6 +100,7 @@ namespace FastLog.Server.Commands.Output;
 [JsonSerializable(typeof(List<TopicOutput.CreatedDocument>))]
 [JsonSerializable(typeof(List<TopicOutput.DescribedDocument>))]
 [JsonSerializable(typeof(List<TopicOutput.ListedDocument>))]
+[JsonSerializable(typeof(MachineEstimate))]
 [JsonSerializable(typeof(MetadataRecovery))]
 [JsonSerializable(typeof(MirrorDocument))]
 [JsonSerializable(typeof(MirrorVerification))]
@@ -108,6 +111,7 @@ namespace FastLog.Server.Commands.Output;
 [JsonSerializable(typeof(RecordDeletion))]
 [JsonSerializable(typeof(ReplicaMovement))]
 [JsonSerializable(typeof(ReplicateCommand.ReplicateOutcome))]
+[JsonSerializable(typeof(RestartReport))]
 [JsonSerializable(typeof(RestoreReport))]
 [JsonSerializable(typeof(RulesCommand.RulesDocument))]
 [JsonSerializable(typeof(SchemaVersion))]

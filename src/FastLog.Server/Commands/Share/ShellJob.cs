@@ -67,22 +67,15 @@ internal sealed class ShellJob : IDisposable
         _input.SetLength(0);
         _printer.Print(record.Topic, record.Partition, record.View);
         _printer.Flush();
-        var isWindows = OperatingSystem.IsWindows();
-        var shell = isWindows ? "cmd.exe" : "/bin/sh";
-        using var process = Process.Start(new ProcessStartInfo(shell, isWindows ? [] : ["-c", _line])
-        {
-            // cmd.exe does not understand the escapes that .NET gives a list of arguments.
-            Arguments = isWindows ? $"/s /c \"{_line}\"" : "",
-            RedirectStandardInput = true,
-            // Variables that begin with FASTLOG_ would be read as settings by a command that runs fastlog itself.
-            Environment =
-            {
-                ["RECORD_TOPIC"] = record.Topic,
-                ["RECORD_PARTITION"] = $"{record.Partition}",
-                ["RECORD_OFFSET"] = $"{record.Offset}",
-                ["RECORD_DELIVERY_COUNT"] = $"{record.DeliveryCount}",
-            },
-        })!;
+        var start = ShellLine.StartInfo(_line);
+        start.RedirectStandardInput = true;
+
+        // Variables that begin with FASTLOG_ would be read as settings by a command that runs fastlog itself.
+        start.Environment["RECORD_TOPIC"] = record.Topic;
+        start.Environment["RECORD_PARTITION"] = $"{record.Partition}";
+        start.Environment["RECORD_OFFSET"] = $"{record.Offset}";
+        start.Environment["RECORD_DELIVERY_COUNT"] = $"{record.DeliveryCount}";
+        using var process = Process.Start(start)!;
         try
         {
             using var input = process.StandardInput.BaseStream;

@@ -41,6 +41,13 @@ internal sealed class ExitCodeHelp(HelpAction help) : SynchronousCommandLineActi
                     CommandLine.WarningExitCode,
                     "Stopping the node interrupts partitions or a quorum without redundancy; waiting does not help."),
             ],
+            ["cluster", "restart"] =>
+            [
+                done,
+                (CommandLine.FailedExitCode, "The plan was refused, or the run stopped early; stderr says why."),
+                usage,
+                (CommandLine.WarningExitCode, "All nodes were restarted, but not all preferred leaders are back."),
+            ],
             ["mirror", "create" or "reverse" or "promote"] =>
                 [done, failed, usage, (
                     CommandLine.WarningExitCode,

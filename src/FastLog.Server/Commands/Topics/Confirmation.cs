@@ -3,10 +3,11 @@ using FastLog.Server.Commands.Output;
 
 namespace FastLog.Server.Commands.Topics;
 
-/// <summary>The question before a deletion. Only a person at a terminal is asked, so scripts run as ever.</summary>
+/// <summary>The question before a deletion or a restart. Only a person at a terminal is asked.</summary>
 internal static class Confirmation
 {
-    public static Option<bool> Yes() => new("--yes", "-y") { Description = "Do not ask at a terminal." };
+    public static Option<bool> Yes(string description = "Do not ask at a terminal.") =>
+        new("--yes", "-y") { Description = description };
 
     public static bool IsNeeded(ParseResult parsed, Option<bool> yes) =>
         !parsed.GetValue(yes) && !Console.IsInputRedirected && !Console.IsErrorRedirected;
