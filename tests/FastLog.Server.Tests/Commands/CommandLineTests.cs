@@ -136,8 +136,8 @@ public class CommandLineTests
     [InlineData("topic lst", "unknown command lst; did you mean list?")]
     [InlineData("consume t --nonsense", "unknown option --nonsense")]
     [InlineData("consume t --count x", "Cannot parse argument 'x' for option '--count'")]
-    [InlineData("cluster", "a command is missing: describe, health, events, safe-to-stop, quorum, elect, reassign, "
-        + "drain, balance, auto-balance, cordon, uncordon, verify, skip-damage, restore, features, "
+    [InlineData("cluster", "a command is missing: describe, health, events, safe-to-stop, restart, quorum, elect, "
+        + "reassign, drain, balance, auto-balance, cordon, uncordon, verify, skip-damage, restore, features, "
         + "add-controller, remove-controller, unregister, clients, capacity, zones, demo")]
     [InlineData("cluster zones --seconds 0", "--seconds must be from 1 to 3600")]
     [InlineData("cluster capacity --seconds 0", "--seconds must be from 1 to 60")]
