@@ -73,7 +73,8 @@ public static partial class TimeText
     /// <exception cref="FormatException">The text is no such length, or it is 0.</exception>
     public static long ParseDuration(string text, string name) => MsAgo($"-{text}") is >= 1 and var ms && ms <= LastMs
         ? (long)ms
-        : throw new FormatException($"{name} {text}: give a time above 0, such as 7d or 1h30m (units ms, s, m, h, d, w)");
+        : throw new FormatException(
+            $"{name} {text}: give a time above 0, such as 7d or 1h30m (units ms, s, m, h, d, w)");
 
     /// <summary>A time as ISO 8601 in UTC, which <see cref="Parse"/> reads back.</summary>
     public static string Show(long timestampMs) => DateTimeOffset

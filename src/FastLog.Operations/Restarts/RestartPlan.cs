@@ -54,7 +54,7 @@ public sealed record RestartPlan(RestartRequest Request, ClusterState Cluster)
     private IEnumerable<NodeState> Chosen =>
         Cluster.Nodes.Where(node => Request.NodeIds.Count == 0 || Request.NodeIds.Contains(node.Id));
 
-    // Brokers go first: after an upgrade from 0.9.0 they can then prove the restart of a node that is only a controller.
+    // Brokers go first: once upgraded from 0.9.0, they can prove the restart of a node that is only a controller.
     internal static IEnumerable<NodeState> InOrder(IEnumerable<NodeState> nodes, int controllerId) =>
         nodes.OrderBy(node => (node.Id == controllerId, !node.IsBroker, node.Id));
 

@@ -40,7 +40,8 @@ public sealed partial class RestartTemplate(string text)
         return
         [
             .. chosen.Where(node => FaultOf(node) is not null).Select(node =>
-                $"Node {node.Id} {FaultOf(node)}. Correct its advertised.listeners, or use only {{id}} in the command."),
+                $"Node {node.Id} {FaultOf(node)}. "
+                + "Correct its advertised.listeners, or use only {id} in the command."),
             .. used.Where(machine => machine.Count() > 1 && !Uses("{id}")).Select(machine =>
                 $"The host {HostOf(machine.First())} has {NameOf(machine)}, and the command cannot tell them apart. "
                 + "Put {id} into it."),

@@ -70,10 +70,13 @@ public sealed class RollingRestart
         $"Node {id} can never be safe to stop: {outage}. Add the replicas or voters that are missing, or accept that "
         + "outage with --accept-outage.";
 
+    private static string ReadLog(int id) => $"Read the log of node {id}, and start it if it is down.";
+
+    private static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
+
     private RestartStep Follow(int id, ClusterState cluster, TimeSpan now)
     {
         var node = cluster.Find(id);
-        var readLog = $"Read the log of node {id}, and start it if it is down.";
         if (_restarted.Contains(id))
         {
             if (node is not { IsRunning: true, Lag: null })
@@ -90,13 +93,14 @@ public sealed class RollingRestart
         {
             _pending.Remove(id);
             _restarted.Add(id);
-            return new RestartStep.Wait($"node {id} has started anew, with version {node.Process.Version ?? "unknown"}");
+            var version = node.Process.Version ?? "unknown";
+            return new RestartStep.Wait($"node {id} has started anew, with version {version}");
         }
 
         if (node is not { IsRunning: true })
         {
             _hasStopped = true;
-            return Await($"node {id} to start again", readLog, now);
+            return Await($"node {id} to start again", ReadLog(id), now);
         }
 
         var isProvable = node.IsBroker || (node.Process.IncarnationId, _processes[id].IncarnationId) is ({ }, { });
@@ -141,8 +145,8 @@ public sealed class RollingRestart
         return null;
     }
 
-    private string Suspicion(int id) => CurrentId is { } current
-        ? $"Check whether the command for node {current} has reached node {id}; if not, read the log of node {id}."
+    private string Suspicion(int id) => (CurrentId ?? _restarted.LastOrDefault(id)) is var last && last != id
+        ? $"Check whether the command for node {last} has reached node {id}; if not, read the log of node {id}."
         : $"Read the log of node {id}, and check that nobody else restarts nodes.";
 
     private RestartStep Choose(ClusterState cluster, TimeSpan now)
@@ -175,12 +179,10 @@ public sealed class RollingRestart
     }
 
     private RestartStep AwaitSync(int id, NodeState? node, TimeSpan now) => node is { IsRunning: true }
-        ? Await($"node {id} to catch up: {node.Lag}", $"It may only need more time, and a higher --wait. {SeeHealth}", now)
-        : Await($"node {id} to serve", $"Read the log of node {id}, and start it if it is down.", now);
+        ? Await($"node {id} to catch up: {node.Lag}", $"If it only needs time, raise --wait. {SeeHealth}", now)
+        : Await($"node {id} to serve", ReadLog(id), now);
 
     private RestartStep Await(string what, string advice, TimeSpan now) => now - _stepBegan < Wait
         ? new RestartStep.Wait($"waiting for {what}")
         : new RestartStep.Halt(Invariant($"Waited {Wait.TotalSeconds:0} s for {what.TrimEnd('.')}. {advice}"));
-
-    private static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
 }

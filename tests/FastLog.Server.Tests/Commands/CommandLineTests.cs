@@ -54,6 +54,7 @@ public class CommandLineTests
     [InlineData("cluster drain 3 --execute --throttle 1000000 --json")]
     [InlineData("cluster drain 3 --cancel --execute")]
     [InlineData("cluster safe-to-stop 3 --wait 60 --json")]
+    [InlineData("cluster restart --command {id} --node 1 --started-before -1h --accept-outage --wait 60 --dry-run")]
     [InlineData("cluster zones --seconds 60 --json")]
     [InlineData("cluster capacity --broker 1 --seconds 60 --json")]
     [InlineData("cluster auto-balance status --json")]
@@ -137,8 +138,8 @@ public class CommandLineTests
     [InlineData("consume t --nonsense", "unknown option --nonsense")]
     [InlineData("consume t --count x", "Cannot parse argument 'x' for option '--count'")]
     [InlineData("cluster", "a command is missing: describe, health, events, safe-to-stop, restart, quorum, elect, "
-        + "reassign, drain, balance, auto-balance, cordon, uncordon, verify, skip-damage, restore, features, "
-        + "add-controller, remove-controller, unregister, clients, capacity, zones, demo")]
+        + "reassign, drain, balance, auto-balance, cordon, uncordon, verify, skip-damage, restore, "
+        + "features, add-controller, remove-controller, unregister, clients, capacity, zones, demo")]
     [InlineData("cluster zones --seconds 0", "--seconds must be from 1 to 3600")]
     [InlineData("cluster capacity --seconds 0", "--seconds must be from 1 to 60")]
     public void A_mistake_is_named(string line, string mistake) => Assert.Equal(mistake, CommandLine.Mistake(Root.Parse(line)));

@@ -60,7 +60,11 @@ internal static class CapacityOutput
 
     public static void WriteEstimate(MachineEstimate estimate, TextWriter writer)
     {
-        writer.WriteLine(ShownText.Of(estimate.Summary));
+        foreach (var line in estimate.Advice.Prepend(estimate.Summary))
+        {
+            writer.WriteLine(ShownText.Of(line));
+        }
+
         if (estimate.Machines is null)
         {
             return;

@@ -11,6 +11,9 @@ namespace FastLog.Server.Commands.Capacity;
 /// <param name="ReplicationFactor">The replicas of each partition.</param>
 internal sealed record Workload(double BytesPerSecond, long RetentionMs, int Readers, int ReplicationFactor)
 {
+    /// <summary>How often a leader sends each record: to its followers, and to the readers.</summary>
+    public int SendsCount => ReplicationFactor - 1 + Readers;
+
     /// <summary>The disk space of one machine; null for that of the measured brokers.</summary>
     public double? DiskBytes { get; init; }
 
@@ -31,7 +34,7 @@ internal sealed record ResourceNeed(string Resource, double Total, double OfMach
 /// <summary>How many machines like the measured brokers a workload needs; asks nobody.</summary>
 /// <param name="Machines">Their number, with room for one that is lost; null if the measurements do not tell.</param>
 /// <param name="Limit">The resource that needs the most machines.</param>
-/// <param name="Summary">The answer in words, or why there is none and what to do.</param>
+/// <param name="Summary">The answer in words, or why there is none.</param>
 internal sealed record MachineEstimate(long? Machines, string? Limit, string Summary)
 {
     public const string DiskSpace = "disk-space";
@@ -44,8 +47,9 @@ internal sealed record MachineEstimate(long? Machines, string? Limit, string Sum
     // A quorum of fewer controllers does not outlast the loss of one.
     private const int VotersMin = 3;
 
-    private const string LoadAdvice = "Ask again while the cluster takes at least a tenth of the traffic that it could, "
-        + "such as during 'fastlog bench end-to-end' on a test cluster. Unless that load saturates the disks, set "
+    private const string LoadAdvice =
+        "Ask again while the cluster takes at least a tenth of the traffic that it could, "
+        + "such as during 'fastlog bench sustain' on a test cluster. Unless that load saturates the disks, set "
         + "log.disk.bytes.per.second and log.disk.iops to their rated throughput and IOPS.";
 
     private static readonly string[] DiskKinds = [Resource.Disk, Resource.DiskBytes, Resource.DiskIops];
@@ -54,6 +58,9 @@ internal sealed record MachineEstimate(long? Machines, string? Limit, string Sum
         [Resource.Cores, Resource.CommitPath, Resource.SocketThreads, Resource.Replication];
 
     public IReadOnlyList<ResourceNeed> Needs { get; init; } = [];
+
+    /// <summary>Without an answer: why each broker has no estimate, and what to do.</summary>
+    public IReadOnlyList<string> Advice { get; init; } = [];
 
     public IReadOnlyList<string> Assumptions { get; init; } = [];
 
@@ -66,16 +73,21 @@ internal sealed record MachineEstimate(long? Machines, string? Limit, string Sum
         var measured = brokers.Where(broker => broker is { PeakBytesPerSecond: > 0, BytesPerSecond: > 0 }).ToList();
         if (measured.Count == 0)
         {
-            var reasons = brokers.Take(1).Select(broker => $" Broker {broker.BrokerId}: {broker.Summary}");
-            return new(null, null, $"No broker could measure its peak throughput.{string.Concat(reasons)} {LoadAdvice}");
+            return new(null, null, "There is no estimate, because no broker could measure its peak throughput.")
+            {
+                Advice = [.. brokers.Select(broker => $"Broker {broker.BrokerId}: {broker.Summary}"), LoadAdvice],
+            };
         }
 
         if ((load.DiskBytes ?? measured.Min(broker => SpaceOf(broker, directories))) is not { } space)
         {
-            return new(null, null, "The size of the brokers' disks is unknown. Give it with --disk-space.");
+            return new(null, null, "There is no estimate, because the size of the brokers' disks is unknown.")
+            {
+                Advice = ["Give it with --disk-space."],
+            };
         }
 
-        var (appended, sends) = (load.BytesPerSecond * load.ReplicationFactor, load.ReplicationFactor - 1 + load.Readers);
+        var appended = load.BytesPerSecond * load.ReplicationFactor;
         var disk = measured.Min(broker => PeakOf(broker, DiskKinds));
         var cores = measured.Min(broker => PeakOf(broker, CpuKinds) / CostOfReads(broker, load));
         ResourceNeed?[] needs =
@@ -85,7 +97,7 @@ internal sealed record MachineEstimate(long? Machines, string? Limit, string Sum
             cores is null ? null : new("cores", appended, cores.Value, RateShare),
             new(
                 "network",
-                Math.Max(appended, load.BytesPerSecond * sends),
+                Math.Max(appended, load.BytesPerSecond * load.SendsCount),
                 load.NetworkBytesPerSecond ?? TenGigabits,
                 RateShare),
         ];
@@ -101,11 +113,12 @@ internal sealed record MachineEstimate(long? Machines, string? Limit, string Sum
         var limit = needs.MaxBy(need => need.Machines)!;
         var (working, least) = ((long)Math.Ceiling(limit.Machines), Math.Max(VotersMin, load.ReplicationFactor));
         var name = limit.Resource.Replace('-', ' ');
+        var purpose = least > VotersMin ? "each replica has its own" : "one can be lost";
         var summary = working + 1 >= least
             ? $"You need {working + 1} machines: {working} for the load, and room for one that is lost. "
                 + $"The limiting resource is {name}."
-            : $"You need {least} machines, so that {(least > VotersMin ? "each replica has its own" : "one can be lost")}"
-                + $". The load alone would fit on {working}, and its limiting resource is {name}.";
+            : $"You need {least} machines, so that {purpose}. "
+                + $"The load alone would fit on {working}, and its limiting resource is {name}.";
         return new(Math.Max(working + 1, least), limit.Resource, summary) { Needs = needs };
     }
 
@@ -122,7 +135,7 @@ internal sealed record MachineEstimate(long? Machines, string? Limit, string Sum
     {
         var received = broker.Topics.Sum(topic => topic.ReceivedBytesPerSecond);
         var measured = received > 0 ? broker.Topics.Sum(topic => topic.SentBytesPerSecond) / received : 0;
-        var planned = (load.ReplicationFactor - 1.0 + load.Readers) / load.ReplicationFactor;
+        var planned = (double)load.SendsCount / load.ReplicationFactor;
         return Math.Max(1, Cost.PriceOf(new(1, 0, planned)) / Cost.PriceOf(new(1, 0, measured)));
     }
 
@@ -137,10 +150,12 @@ internal sealed record MachineEstimate(long? Machines, string? Limit, string Sum
 
     private static IEnumerable<string> AssumptionsOf(Workload load, List<BrokerCapacity> measured, string? unknown)
     {
-        var (ids, seconds) = (string.Join(", ", measured.Select(one => one.BrokerId)), measured.Min(one => one.Seconds));
+        var ids = string.Join(", ", measured.Select(one => one.BrokerId));
+        var seconds = measured.Min(one => one.Seconds);
         var rate = Resource.ShowRate(measured.Average(one => one.BytesPerSecond!.Value));
-        yield return $"Each machine runs one broker, and is like the weakest of the measured brokers ({ids}). "
-            + Invariant($"They appended {rate} each for {seconds:0} s; their peaks are extrapolated from that.");
+        yield return $"Each machine is like the weakest of the measured brokers ({ids}), with only the CPU time that "
+            + "other programs left to it.";
+        yield return Invariant($"The peaks are extrapolated from {seconds:0} s in which a broker appended {rate}.");
         if (unknown is not null)
         {
             yield return $"The limit of the {unknown} is unknown, but they kept up while another resource was full.";

@@ -51,7 +51,8 @@ internal sealed partial class WorkloadOptions
                 + "--rate 200MB/s --retention 7d --readers 3");
         }
 
-        return new(rate, TimeText.ParseDuration(retention, _retention.Name), readers, CountOf(parsed, _replicas, 1) ?? 3)
+        var retentionMs = TimeText.ParseDuration(retention, _retention.Name);
+        return new(rate, retentionMs, readers, CountOf(parsed, _replicas, 1) ?? 3)
         {
             DiskBytes = AmountOf(parsed, _space, isRate: false),
             NetworkBytesPerSecond = AmountOf(parsed, _network, isRate: true),

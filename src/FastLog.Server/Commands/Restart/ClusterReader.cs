@@ -18,7 +18,8 @@ internal sealed class ClusterReader(ClientOptions options)
         var state = await ClusterProbe.RunAsync(Options, AskAsync, Unknown, cancellationToken).ConfigureAwait(false);
         var known = state.Nodes.Where(node => node is { IsBroker: true, IsRunning: true })
             .Select(node => $"{node.Address}");
-        Options = Options with { BootstrapServers = string.Join(',', Options.BootstrapServers.Split(',').Union(known)) };
+        var servers = Options.BootstrapServers.Split(',').Union(known);
+        Options = Options with { BootstrapServers = string.Join(',', servers) };
         return state;
     }
 

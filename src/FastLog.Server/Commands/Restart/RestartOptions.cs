@@ -11,6 +11,9 @@ internal sealed class RestartOptions
 {
     private const int WaitSecondsMax = 7 * 24 * 3600;
 
+    // The events hold 32 registrations, and a broker may have needed several starts.
+    private const int RecentStartsMax = 16;
+
     private readonly Option<string> _command = new("--command")
     {
         Description = "The shell command that restarts one node, with {host} and {id} for its host and node.id. "
@@ -72,19 +75,26 @@ internal sealed class RestartOptions
     /// <param name="pendingIds">The nodes that it has not restarted.</param>
     public string? ResumeLine(ParseResult parsed, RestartPlan plan, IReadOnlyList<int> pendingIds)
     {
-        // Only brokers show when they started, so a finished controller has to be left out by its id.
-        var chosen = plan.Pending.Concat(plan.Done).ToList();
-        var kept = chosen.FindAll(node => node.IsBroker || pendingIds.Contains(node.Id));
+        // The time leaves out only brokers, and only while their starts are among the recent events. Other finished
+        // nodes are left out by naming the rest.
+        var chosen = plan.Done.Concat(plan.Pending).ToList();
+        var finished = chosen.Where(node => node.IsBroker && !pendingIds.Contains(node.Id));
+        var kept = chosen.FindAll(node => pendingIds.Contains(node.Id));
+        kept.AddRange(finished.TakeLast(RecentStartsMax));
         var named = kept.Count < chosen.Count || plan.Request.NodeIds.Count > 0 ? kept : [];
+        var beforeMs = Math.Min(plan.Request.StartedBeforeMs ?? long.MaxValue, plan.Cluster.TimeMs + 1);
         string[] withValues =
-            [_command.Name, _wait.Name, ProfileOption.Name, ClientCommand.BootstrapServerName, ClientCommand.CommandConfigName];
+        [
+            _command.Name, _wait.Name, ProfileOption.Name, ClientCommand.BootstrapServerName,
+            ClientCommand.CommandConfigName,
+        ];
         return kept.Count == 0 ? null : ShellLine.Of(
         [
             "fastlog", "cluster", "restart",
             .. withValues.SelectMany(name => parsed.Given(name) is { } value ? [name, value] : (string[])[]),
             .. new[] { _acceptOutage, Yes }.Where(flag => parsed.GetValue(flag)).Select(flag => flag.Name),
             .. named.Select(node => node.Id).Order().SelectMany(id => (string[])[_nodes.Name, $"{id}"]),
-            _startedBefore.Name, TimeText.Show(plan.Request.StartedBeforeMs ?? plan.Cluster.TimeMs + 1),
+            _startedBefore.Name, TimeText.Show(beforeMs),
         ]);
     }
 }

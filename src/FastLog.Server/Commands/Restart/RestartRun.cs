@@ -73,7 +73,10 @@ internal sealed class RestartRun(RestartPlan plan, ClusterReader reader, TextWri
                     partitions.Where(one => one.Metadata.Isr.Contains(one.Metadata.Replicas[0])))
                 .ExecuteAsync(admin, cancellationToken).ConfigureAwait(false);
             error = election.Partitions.Select(one => one.Error).OfType<string>().FirstOrDefault();
-            Show($"elected the preferred leaders of {Plural.Partitions(election.Partitions.Count(IsElected))}");
+            if (election.Partitions.Count(one => one.Error is null) is > 0 and var count)
+            {
+                Show($"elected the preferred leaders of {Plural.Partitions(count)}");
+            }
         }
         catch (Exception e) when (e is KafkaException or OperationCanceledException)
         {
@@ -83,8 +86,6 @@ internal sealed class RestartRun(RestartPlan plan, ClusterReader reader, TextWri
         return error is null
             ? null
             : $"Not all preferred leaders are back: {error.TrimEnd('.')}. Run 'fastlog cluster elect --execute'.";
-
-        static bool IsElected(PartitionElection partition) => partition.Error is null;
     }
 
     private static async Task<int> RunShellAsync(string line, CancellationToken cancellationToken)

@@ -11,7 +11,7 @@ public sealed class MachineEstimateTests
 
     // Each broker has 16 TB, and could append 100 MB/s by its disk and 400 MB/s by its cores.
     private static readonly LogDirectoryDescription[] Directories =
-        [.. Enumerable.Range(1, 2).Select(id => new LogDirectoryDescription(id, "/a", ErrorCode.None, (long)16e12, 0, []))];
+        [new(1, "/a", ErrorCode.None, (long)16e12, 0, []), new(2, "/a", ErrorCode.None, (long)16e12, 0, [])];
 
     [Theory]
     [InlineData("--rate 60MB/s --retention 1d --readers 2", 5, "disk-speed")]
@@ -70,8 +70,8 @@ public sealed class MachineEstimateTests
         var sizeless = MachineEstimate.Of(Parse(Small), [Broker(1, 0.4, 0.1)], []);
 
         Assert.Equal((null, null), (idle.Machines, sizeless.Machines));
-        Assert.Contains("fastlog bench end-to-end", idle.Summary);
-        Assert.Contains("--disk-space", sizeless.Summary);
+        Assert.Contains("fastlog bench sustain", idle.Advice[^1]);
+        Assert.Contains("--disk-space", Assert.Single(sizeless.Advice));
     }
 
     [Fact]

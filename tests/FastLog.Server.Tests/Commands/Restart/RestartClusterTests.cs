@@ -29,8 +29,8 @@ public sealed class RestartClusterTests
         Assert.Null(trouble);
         Assert.Equal([1, 2, 3], run.Steps.Restarted.Order());
         var written = await writing;
-        await Wait.UntilAsync(() => Enumerable.Range(1, 3).All(id => written == cluster.NodeOf(id).LogDirectories[0].Logs
-            .Where(log => log.Partition.Topic == "t").Sum(log => log.LogEndOffset)));
+        await Wait.UntilAsync(() => Enumerable.Range(1, 3).All(id => written == cluster.NodeOf(id).LogDirectories[0]
+            .Logs.Where(log => log.Partition.Topic == "t").Sum(log => log.LogEndOffset)));
         await Wait.UntilAsync(() => Enumerable.Range(0, 3)
             .All(index => cluster.NodeOf(1).Image.FindPartition("t", index)!.Leader == index + 1));
 
@@ -118,7 +118,7 @@ public sealed class RestartClusterTests
         while (true)
         {
             var state = await reader.ReadAsync(limit);
-            if (state.Problem is null && state.Nodes.All(node => node is { IsRunning: true, Process.Version: not null }))
+            if (state.Problem is null && state.Nodes.All(one => one is { IsRunning: true, Process.Version: { } }))
             {
                 return state;
             }

@@ -117,6 +117,10 @@ public sealed class RestartPlanTests
         Assert.Equal($"{Start} --started-before 2027-01-15T08:00:00.001Z", options.ResumeLine(parsed, plan, [3, 1]));
         Assert.StartsWith($"{Start} --node 1 --node 2 --started-before", options.ResumeLine(parsed, plan, [1]));
 
+        // A cluster remembers the starts of only so many brokers.
+        var large = Plan(Ssh, [.. Enumerable.Range(1, 40).Select(id => Node(id))]);
+        Assert.StartsWith($"{Start} --node 1 --node 25 --node 26 ", options.ResumeLine(parsed, large, [1]));
+
         var later = Plan(Ssh, Node(1), Node(2) with { Process = new() { StartedMs = TimeMs + 1 } });
         var resumed = With(later, request => request with { StartedBeforeMs = TimeMs + 1 });
         Assert.Equal((1, 2), (Assert.Single(resumed.Pending).Id, Assert.Single(resumed.Done).Id));
@@ -129,9 +133,9 @@ public sealed class RestartPlanTests
         var forgotten = Read(2) with { SeenAtOffset = 50 };
 
         Assert.True(Read(2, "Broker 2 registered with epoch 50", "Broker 2 registered with epoch 7").Replaces(before));
-        Assert.False(Read(2, "Broker 2 registered with epoch 7", "Broker 22 registered with epoch 60").Replaces(before));
+        Assert.False(Read(2, "Broker 22 registered with epoch 60").Replaces(before));
         Assert.False(Read(2, "Broker 2 registered with epoch 7").Replaces(forgotten));
-        Assert.False(Read(2).Replaces(before));
+        Assert.False(Read(2, "Broker 2 registered with epoch 7").Replaces(before));
         Assert.True((Read(2) with { Version = "1.0.0" }).Replaces(before));
 
         static NodeProcess Read(int id, params string[] events)
