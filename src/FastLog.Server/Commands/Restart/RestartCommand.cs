@@ -58,9 +58,8 @@ internal static class RestartCommand
         }
 
         var run = new RestartRun(plan, reader, Console.Error);
-        await Console.Error.WriteLineAsync(
-            $"If this run is cut off, resume it with: {options.ResumeLine(parsed, plan, run.Steps.Pending)}")
-            .ConfigureAwait(false);
+        var hint = $"If this run is cut off, resume it with: {options.ResumeLine(parsed, plan, run.Steps.Pending)}";
+        await Console.Error.WriteLineAsync(hint.AsMemory(), cancellationToken).ConfigureAwait(false);
         var trouble = await run.RunAsync(cancellationToken).ConfigureAwait(false);
         report = report with
         {
