@@ -57,6 +57,13 @@ public sealed record StorageFormat
     /// mistake.</summary>
     public bool IgnoresFormatted { get; init; }
 
+    /// <summary>Whether a directory of another cluster is formatted anew if that cluster is a single node without
+    /// topics, such as the one that the Debian package starts.</summary>
+    public bool ReplacesEmpty { get; init; }
+
+    /// <summary>Whether to only check, and change nothing. The node may still be running then.</summary>
+    public bool IsDryRun { get; init; }
+
     /// <summary>The directory with the metadata log.</summary>
     internal string MetadataDirectory => LogDirectories.FullPath(Config.MetadataLog.Directory);
 

@@ -1,3 +1,4 @@
+using FastLog.Cluster.Node;
 using FastLog.Configs;
 using FastLog.Metadata.Credentials;
 using FastLog.Metadata.Images;
@@ -11,7 +12,8 @@ namespace FastLog.Cluster;
 /// <param name="Path">The directory.</param>
 /// <param name="DirectoryId">Its new id.</param>
 /// <param name="HoldsMetadata">Whether the metadata log is to lie there.</param>
-public sealed record FormattedDirectory(string Path, Guid DirectoryId, bool HoldsMetadata);
+/// <param name="ReplacesEmpty">Whether it belonged to a single node without topics before.</param>
+public sealed record FormattedDirectory(string Path, Guid DirectoryId, bool HoldsMetadata, bool ReplacesEmpty);
 
 /// <summary>
 /// Gives log directories the identity and the first records of a cluster, in the files that Kafka's kafka-storage
@@ -41,11 +43,24 @@ public static class StorageFormatter
         var voters = format.VotersOf(NewId);
         var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         List<FormattedDirectory> formatted = [];
-        foreach (var path in FindEmpty(format, files))
+        var (paths, replaced) = FindEmpty(format, files);
+        if (!format.IsDryRun)
+        {
+            replaced.ForEach(path => EmptyNode.Erase(path, files));
+        }
+
+        foreach (var path in paths)
         {
             var holdsMetadata = path == format.MetadataDirectory;
             var own = holdsMetadata ? voters.Find(format.Config.NodeId) : null;
-            var directory = new FormattedDirectory(path, own?.Key.DirectoryId ?? NewId(), holdsMetadata);
+            var directory = new FormattedDirectory(
+                path, own?.Key.DirectoryId ?? NewId(), holdsMetadata, replaced.Contains(path));
+            formatted.Add(directory);
+            if (format.IsDryRun)
+            {
+                continue;
+            }
+
             DurableDirectory.Create(path, files);
             InitialSnapshots.WriteBootstrap(files, path, records, nowMs);
             if (holdsMetadata && voters.Count > 0)
@@ -56,7 +71,6 @@ public static class StorageFormatter
             }
 
             new MetaProperties(format.ClusterId, format.Config.NodeId, directory.DirectoryId).Write(files, path);
-            formatted.Add(directory);
         }
 
         return formatted;
@@ -80,15 +94,24 @@ public static class StorageFormatter
         ]),
     ];
 
-    private static List<string> FindEmpty(StorageFormat format, IFileSystem files)
+    // All directories are checked before any is changed.
+    private static (List<string> Empty, List<string> Replaced) FindEmpty(StorageFormat format, IFileSystem files)
     {
-        List<string> empty = [];
+        List<string> empty = [], replaced = [];
         string? formatted = null;
         foreach (var path in format.Directories)
         {
             if (!files.DirectoryExists(path) || MetaProperties.Read(files, path) is not { } found)
             {
                 empty.Add(path);
+                continue;
+            }
+
+            if (format.ReplacesEmpty && found.ClusterId != format.ClusterId)
+            {
+                EmptyNode.Check(path, files, mayRun: format.IsDryRun);
+                empty.Add(path);
+                replaced.Add(path);
                 continue;
             }
 
@@ -103,7 +126,7 @@ public static class StorageFormatter
         }
 
         return formatted is null || format.IgnoresFormatted
-            ? empty
+            ? (empty, replaced)
             : throw new IOException(
                 $"{formatted} is already formatted; --ignore-formatted skips it and formats the others");
     }

@@ -13,7 +13,7 @@ public sealed class DamagedLog
     private const int Margin = 1000;
     private const int BatchBytesMax = 256 * 1024 * 1024;
 
-    private readonly LogDirectory _directory;
+    private readonly LogDirectory? _directory;
     private readonly IFileSystem _files;
     private readonly string _folder;
     private readonly Promises? _promised;
@@ -26,19 +26,22 @@ public sealed class DamagedLog
 
     /// <summary>Reads the log of a directory.</summary>
     public DamagedLog(LogDirectory directory, IFileSystem files)
+        : this(directory.DirectoryPath, files)
     {
-        ArgumentNullException.ThrowIfNull(directory);
-        ArgumentNullException.ThrowIfNull(files);
-        (_directory, _files, _folder) = (directory, files, MetadataLog.FolderIn(directory.DirectoryPath));
-        _promised = PromisesFile.Read(files, directory.DirectoryPath);
+        _directory = directory;
+        SkipTo(Math.Max(_promised?.LogEnd.Offset ?? 0, directory.CheckpointsOf(MetadataLog.Partition).RecoveryPoint));
+    }
+
+    private DamagedLog(string path, IFileSystem files)
+    {
+        (_files, _folder) = (files, MetadataLog.FolderIn(path));
+        _promised = PromisesFile.Read(files, path);
         if (files.DirectoryExists(_folder))
         {
             var found = PartitionFiles.List(files, _folder);
             ReadSnapshot(found);
             found.BaseOffsets.ForEach(baseOffset => ReadSegment(found.PathOf(baseOffset, ".log"), baseOffset));
         }
-
-        SkipTo(Math.Max(_promised?.LogEnd.Offset ?? 0, directory.CheckpointsOf(MetadataLog.Partition).RecoveryPoint));
     }
 
     /// <summary>The values of the sound records, in the log's order.</summary>
@@ -58,6 +61,15 @@ public sealed class DamagedLog
         ? _promised.Voters
         : Voters?.Voters.Select(voter => voter.Id) ?? _voters.LeaderVoters ?? [];
 
+    /// <summary>Reads the log of a directory without opening that, which would change its files.</summary>
+    public static (IReadOnlyList<ReadOnlyMemory<byte>> Values, IEnumerable<int> VoterIds, bool IsComplete) Peek(
+        string path, IFileSystem files)
+    {
+        var log = new DamagedLog(path, files);
+        log.SkipTo(log._promised?.LogEnd.Offset ?? 0);
+        return (log.Values, log.VoterIds, log.Losses.Count == 0);
+    }
+
     /// <summary>Whether the gap between two epochs is as wide as <see cref="Replace"/> leaves it, even if that did not
     /// know the last ones.</summary>
     public static bool MayBeReplacedBetween(int epoch, int laterEpoch) => laterEpoch - epoch >= Margin / 2;
@@ -75,7 +87,7 @@ public sealed class DamagedLog
         var aside = MetadataLog.NewStrayPath(_files, _folder);
         _files.CreateDirectory(_folder);
         _files.CreateDirectory(aside);
-        _files.SyncDirectory(_directory.DirectoryPath);
+        _files.SyncDirectory(_directory!.DirectoryPath);
 
         var kraftVersion = (short)(voters is null ? 0 : 1);
         var snapshots = new SnapshotFiles(_files, _folder);

@@ -4,10 +4,11 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace FastLog.Security.Tls;
 
-/// <summary>An authority for trying TLS out: it signs certificates of brokers and clients.</summary>
+/// <summary>A private certificate authority: it signs certificates of brokers and clients.</summary>
 public sealed class CertificateAuthority : IDisposable
 {
-    private const string ServerUse = "1.3.6.1.5.5.7.3.1";
+    /// <summary>The extended key usage of a TLS server.</summary>
+    internal const string ServerUse = "1.3.6.1.5.5.7.3.1";
     private const string ClientUse = "1.3.6.1.5.5.7.3.2";
     private const int SerialBytes = 16;
 
@@ -36,6 +37,13 @@ public sealed class CertificateAuthority : IDisposable
     /// <param name="pem">Its certificate and its key.</param>
     /// <exception cref="CryptographicException">They are none, or do not belong together.</exception>
     public static CertificateAuthority FromPem(string pem) => new(X509Certificate2.CreateFromPem(pem, pem));
+
+    /// <summary>A certificate that was made here, followed by its private key.</summary>
+    public static string PemOf(X509Certificate2 certificate)
+    {
+        using var key = certificate.GetECDsaPrivateKey()!;
+        return $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
+    }
 
     /// <summary>Signs a certificate, for either side of a connection.</summary>
     /// <param name="name">Its distinguished name.</param>

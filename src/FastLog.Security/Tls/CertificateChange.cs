@@ -48,7 +48,8 @@ internal static class CertificateChange
             : null;
     }
 
-    private static IEnumerable<string> NamesOf(X509Certificate2 certificate) =>
+    /// <summary>The host names and addresses that a certificate is for.</summary>
+    public static IEnumerable<string> NamesOf(X509Certificate2 certificate) =>
         certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(names =>
             names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(address => address.ToString())));
 }

@@ -3,6 +3,7 @@ using FastLog.Server.Commands.Capacity;
 using FastLog.Server.Commands.Clients;
 using FastLog.Server.Commands.Demo;
 using FastLog.Server.Commands.Health;
+using FastLog.Server.Commands.Init;
 using FastLog.Server.Commands.Moves;
 using FastLog.Server.Commands.Repair;
 using FastLog.Server.Commands.Restore;
@@ -39,6 +40,7 @@ internal static class ClusterCommand
         ClientsCommand.Create(),
         CapacityCommand.Create(),
         ZonesCommand.Create(),
+        InitCommand.Create(),
         DemoCommand.Create(),
         DemoNodeCommand.Create(),
     };

@@ -33,6 +33,10 @@ internal sealed class ProfileStore(Func<string, string?> environment)
     /// <summary>The profiles of the user who runs the command.</summary>
     public static ProfileStore OfUser() => new(Environment.GetEnvironmentVariable);
 
+    /// <summary>The text of a properties file.</summary>
+    public static string TextOf(Dictionary<string, string> properties) =>
+        string.Concat(properties.Select(pair => $"{Escape(pair.Key, "=: #!")}={Escape(pair.Value, "")}\n"));
+
     /// <summary>The names of all profiles, sorted.</summary>
     public IReadOnlyList<string> Names() => Directory.Exists(_folder)
         ? [.. Directory.EnumerateFiles(_folder, $"*{Extension}")
@@ -53,9 +57,7 @@ internal sealed class ProfileStore(Func<string, string?> environment)
         new PosixFileSystem().FileExists(PathOf(name)) ? Read(name) : new(name, PathOf(name), []);
 
     /// <summary>Writes a profile.</summary>
-    public void Write(Profile profile) => Replace(
-        profile.Path,
-        string.Concat(profile.Properties.Select(pair => $"{Escape(pair.Key, "=: #!")}={Escape(pair.Value, "")}\n")));
+    public void Write(Profile profile) => Replace(profile.Path, TextOf(profile.Properties));
 
     /// <summary>Makes a profile the default one; null for none.</summary>
     public void Use(string? name) => Replace(DefaultPath, name is null ? "" : $"{Read(name).Name}\n");

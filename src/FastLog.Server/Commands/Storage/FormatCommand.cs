@@ -57,10 +57,24 @@ internal static class FormatCommand
             HelpName = "SCRAM-SHA-256=[name=NAME,password=PASSWORD]",
             DefaultValueFactory = _ => [],
         };
+        var replaceEmpty = new Option<bool>("--replace-empty")
+        {
+            Description = "Format the directories of a stopped single node of another cluster anew, if it has no "
+                + "topics. Its users, ACLs and configs are lost.",
+        };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Show what would be formatted without doing it." };
         var command = new Command("format", "Format the log directories of a node for a cluster.")
         {
             clusterId, file, standalone, controllers, noControllers, ignoreFormatted, release, features, scram,
         };
+
+        // kafka-storage has neither option, and no words for what they do.
+        if (write is null)
+        {
+            command.Add(replaceEmpty);
+            command.Add(dryRun);
+        }
+
         command.Validators.Add(result =>
         {
             if (VotersIn(result).Count() > 1)
@@ -80,6 +94,8 @@ internal static class FormatCommand
                 Features = parsed.GetValue(features)!.Select(ParseFeature).ToDictionary(),
                 ScramUsers = [.. parsed.GetValue(scram)!.Select(ScramArgument.Parse)],
                 IgnoresFormatted = parsed.GetValue(ignoreFormatted),
+                ReplacesEmpty = parsed.GetValue(replaceEmpty),
+                IsDryRun = parsed.GetValue(dryRun),
             };
             (write ?? Write)(format, StorageFormatter.Format(format, new PosixFileSystem(), TimeProvider.System));
             return Task.FromResult(0);
@@ -115,8 +131,11 @@ internal static class FormatCommand
         foreach (var directory in formatted)
         {
             Console.WriteLine(
-                $"formatted {directory.Path}, directory {UuidText.Format(directory.DirectoryId)}"
-                + (directory.HoldsMetadata ? ", for the metadata log" : ""));
+                (format.IsDryRun
+                    ? $"would format {directory.Path}"
+                    : $"formatted {directory.Path}, directory {UuidText.Format(directory.DirectoryId)}")
+                + (directory.HoldsMetadata ? ", for the metadata log" : "")
+                + (directory.ReplacesEmpty ? ", in place of a single node without topics" : ""));
         }
     }
 

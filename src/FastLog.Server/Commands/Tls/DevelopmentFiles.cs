@@ -74,7 +74,7 @@ internal sealed class DevelopmentFiles(string folder)
         }
 
         var authority = CertificateAuthority.Create("CN=FastLog development authority", end);
-        SecretFile.Write(PathOf("ca-key.pem"), PemOf(authority.Certificate));
+        SecretFile.Write(PathOf("ca-key.pem"), CertificateAuthority.PemOf(authority.Certificate));
         File.WriteAllText(PathOf("ca.pem"), authority.Certificate.ExportCertificatePem() + "\n");
         return authority;
     }
@@ -85,16 +85,10 @@ internal sealed class DevelopmentFiles(string folder)
         var last = authority.Certificate.NotAfter.ToUniversalTime();
         using var certificate = authority.Issue(
             name, hosts, authority.Certificate.NotBefore.ToUniversalTime(), end < last ? end : last);
-        SecretFile.Write(PathOf($"{file}.pem"), PemOf(certificate));
+        SecretFile.Write(PathOf($"{file}.pem"), CertificateAuthority.PemOf(certificate));
         X509Certificate2Collection chain =
             [certificate, X509CertificateLoader.LoadCertificate(authority.Certificate.RawData)];
         SecretFile.Write(PathOf($"{file}.p12"), chain.Export(X509ContentType.Pkcs12, StorePassword)!);
-    }
-
-    private static string PemOf(X509Certificate2 certificate)
-    {
-        using var key = certificate.GetECDsaPrivateKey()!;
-        return $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
     }
 
     private string PathOf(string name) => Path.Combine(folder, name);
