@@ -17,14 +17,22 @@ internal static class InitCommand
         options.AddTo(command);
         command.SetRun((parsed, _) =>
         {
-            Run(options.Read(parsed), options);
+            var (steps, warning) = Run(options, parsed);
+            Console.Out.Write(steps);
+            if (warning is not null)
+            {
+                Console.Error.WriteLine($"fastlog: {warning}");
+            }
+
             return Task.FromResult(0);
         });
         return command;
     }
 
-    private static void Run(InitRequest request, InitOptions options)
+    /// <summary>Writes the files that a command line asks for, and returns what to print.</summary>
+    internal static (string Steps, string? Warning) Run(InitOptions options, ParseResult parsed)
     {
+        var request = options.Read(parsed);
         var (folder, now) = (new ClusterFolder(request.Folder), DateTimeOffset.UtcNow);
 
         // A new cluster is planned before its folder is made, so that a mistake leaves nothing behind.
@@ -41,10 +49,6 @@ internal static class InitCommand
         var steps = new NextSteps(request, plan, Environment.CurrentDirectory).Text();
         plan.Files[$"{plan.Prefix}README.txt"] = steps;
         folder.Write(plan.Files, plan.Cluster);
-        Console.Out.Write(steps);
-        if (request.Hosts.Count > 0 && ControllerChoice.FindWeakness(plan.Cluster.Nodes) is { } weakness)
-        {
-            Console.Error.WriteLine($"fastlog: {weakness}");
-        }
+        return (steps, request.Hosts.Count > 0 ? ControllerChoice.FindWeakness(plan.Cluster.Nodes) : null);
     }
 }

@@ -40,8 +40,12 @@ internal static class InstallScripts
           exec systemctl start --no-block fastlog
         fi
 
-        # This fails if a log directory has topics, before anything is stopped or changed.
+        # These fail if a new or a present log directory has topics, before anything is stopped or changed.
+        # A present one belongs to this cluster if an earlier run was interrupted.
         fastlog storage format @format.args --config server.properties --dry-run >/dev/null
+        fastlog storage info --config {ConfigDirectory}/server.properties | grep -qF {cluster.ClusterId} ||
+          fastlog storage format --cluster-id {cluster.ClusterId} --config {ConfigDirectory}/server.properties \
+            --no-initial-controllers --replace-empty --dry-run >/dev/null
         systemctl stop fastlog
         {AllowDisks(cluster)}
         # The service's user formats the directories, and cannot read this folder.

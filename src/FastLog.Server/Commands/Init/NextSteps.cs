@@ -53,7 +53,8 @@ internal sealed class NextSteps(InitRequest request, InitPlan plan, string worki
         var secrets = plan.Cluster.Authority.KeyFile is null ? "all passwords" : "all passwords and the CA's key";
         var grant = $"--allow-principal {AdminFiles.PrometheusUser} --operation Describe --cluster";
         return $"""
-            Wrote the cluster {Name} to {Written}. Keep that folder private and back it up: it has {secrets}.
+            Wrote the files of the cluster {Name} to the folder {Written}.
+            Keep it private and back it up: it has {secrets}.
 
             {Table()}
             Install the package fastlog on each host. Then copy the folders, format the storage and start the nodes:

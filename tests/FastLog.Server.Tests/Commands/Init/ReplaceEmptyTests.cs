@@ -1,0 +1,104 @@
+using FastLog.Client;
+using FastLog.Cluster;
+using FastLog.Configs;
+using FastLog.Hosting;
+using FastLog.Storage;
+
+namespace FastLog.Server.Tests.Commands.Init;
+
+/// <summary><c>storage format --replace-empty</c> erases nothing but a stopped single node without topics.</summary>
+public sealed class ReplaceEmptyTests : IDisposable
+{
+    private readonly ScratchDirectory _scratch = new(isInMemory: true);
+
+    private string Data => Path.Combine(_scratch.Path, "data");
+
+    public void Dispose() => _scratch.Dispose();
+
+    [Fact]
+    public async Task An_empty_node_is_replaced_once_it_has_stopped_and_files_that_are_not_its_own_stay()
+    {
+        await using (await StartAsync())
+        {
+            Assert.Contains("stop the node", Assert.Throws<IOException>(() => Format(Data)).Message);
+            Assert.True(Assert.Single(Format(Data, isDryRun: true)).ReplacesEmpty);
+        }
+
+        await File.WriteAllTextAsync(Path.Combine(Data, "notes.txt"), "mine");
+        var before = Files();
+        Format(Data, isDryRun: true);
+        Assert.Equal(before, Files());
+
+        Assert.True(Assert.Single(Format(Data)).ReplacesEmpty);
+        Assert.Equal(
+            ["bootstrap.checkpoint", "meta.properties", "notes.txt"],
+            Directory.GetFileSystemEntries(Data).Select(Path.GetFileName).Order());
+    }
+
+    [Theory]
+    [InlineData("nothing", "it has topics, such as orders")]
+    [InlineData("orders-0", "it has topics, such as orders")]
+    [InlineData("__cluster_metadata-0", "it holds the folder orders-0")]
+    [InlineData("__cluster_metadata-0 orders-0", "a part of its metadata log cannot be read")]
+    public async Task A_directory_with_any_trace_of_a_topic_is_kept(string missing, string expected)
+    {
+        await using (var node = await StartAsync())
+        {
+            await using var admin = new AdminClient(new ClientOptions { BootstrapServers = node.BootstrapServers });
+            await admin.CreateTopicAsync(new NewTopic("orders", 1, 1));
+            await Wait.UntilAsync(() => Directory.Exists(Path.Combine(Data, "orders-0")));
+        }
+
+        foreach (var folder in missing.Split(' ').Select(name => Path.Combine(Data, name)).Where(Directory.Exists))
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+
+        AssertKept(expected);
+    }
+
+    [Fact]
+    public void A_controller_of_a_larger_cluster_is_kept()
+    {
+        StorageFormatter.Format(
+            new StorageFormat
+            {
+                Config = ConfigOf(Data, "broker,controller", ",CONTROLLER://h1:9093"),
+                ClusterId = "other",
+                Voters = InitialVoters.Listed,
+                Controllers = [new(2, "h1", 9093, Guid.NewGuid()), new(3, "h2", 9093, Guid.NewGuid())],
+            },
+            new PosixFileSystem(),
+            TimeProvider.System);
+
+        AssertKept("that cluster has other nodes");
+    }
+
+    private static BrokerConfig ConfigOf(string logDirs, string roles = "broker", string listener = "") =>
+        BrokerConfig.Parse(
+            ServerProperties.Empty.With(
+            [
+                "node.id=2", $"process.roles={roles}", $"log.dirs={logDirs}", $"listeners=PLAINTEXT://h1:9092{listener}",
+                "controller.listener.names=CONTROLLER", "controller.quorum.bootstrap.servers=h1:9093,h2:9093",
+            ]),
+            "h1").Config;
+
+    private static IReadOnlyList<FormattedDirectory> Format(string logDirs, bool isDryRun = false) =>
+        StorageFormatter.Format(
+            new StorageFormat { Config = ConfigOf(logDirs), ClusterId = "new", ReplacesEmpty = true, IsDryRun = isDryRun },
+            new PosixFileSystem(),
+            TimeProvider.System);
+
+    // A new directory that comes first in log.dirs is not formatted either.
+    private void AssertKept(string reason)
+    {
+        var before = Files();
+        Assert.Contains(reason, Assert.Throws<IOException>(() => Format($"{_scratch.Path}/new,{Data}")).Message);
+        Assert.Equal(before, Files());
+    }
+
+    private Task<NodeHost> StartAsync() => NodeHost.StartAsync(Data, [ScratchDirectory.SmallJournal]);
+
+    private Dictionary<string, byte[]> Files() =>
+        Directory.GetFiles(_scratch.Path, "*", SearchOption.AllDirectories).ToDictionary(path => path, File.ReadAllBytes);
+}
