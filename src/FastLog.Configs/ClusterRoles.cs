@@ -64,8 +64,12 @@ internal sealed class ClusterRoles
             return false;
         }
 
-        return Voters.Count > 0 || BootstrapServers.All(server => listeners.OfController.Any(
-            own => own.Port == server.Port && IsHere(server.Host, own, machineHostName)));
+        // Nodes on one machine can have the same port if each listens on a loopback address of its own.
+        var loopbacks = BootstrapServers.Select(server => server.Host)
+            .Where(host => host.StartsWith("127.", StringComparison.Ordinal)).ToHashSet();
+        var hasNeighbours = loopbacks.Count > 1 && listeners.OfController.Any(own => loopbacks.Contains(own.Host));
+        return Voters.Count > 0 || (!hasNeighbours && BootstrapServers.All(server => listeners.OfController.Any(
+            own => own.Port == server.Port && IsHere(server.Host, own, machineHostName))));
     }
 
     /// <exception cref="ConfigException">The listeners are not those of such a node.</exception>

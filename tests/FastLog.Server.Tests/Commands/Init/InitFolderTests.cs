@@ -31,8 +31,9 @@ public sealed class InitFolderTests : IDisposable
     {
         var printed = Init($"{Three} --user app");
 
-        Assert.All(Directory.GetFileSystemEntries(_scratch.Path, "*", SearchOption.AllDirectories), path => Assert.Equal(
-            Directory.Exists(path) ? "700" : "600", Convert.ToString((int)File.GetUnixFileMode(path), 8)));
+        Assert.All(
+            Directory.GetFileSystemEntries(_scratch.Path, "*", SearchOption.AllDirectories),
+            path => Assert.Equal(Directory.Exists(path) ? "700" : "600", ModeOf(path)));
         string[] secrets =
         [
             Read("ca-key.pem").Split("PRIVATE KEY-----")[1], Read("admin/admin.password").Trim(),
@@ -50,7 +51,7 @@ public sealed class InitFolderTests : IDisposable
         Init(Three);
         foreach (var line in (string[])["--add h4=a", "--renew", "--new-ca", "--renew", "--drop-old-ca", "--forget h4"])
         {
-            var before = Contents().Where(file => !file.Key.EndsWith("cluster.json", StringComparison.Ordinal)).ToList();
+            var before = Contents().Where(file => Path.GetFileName(file.Key) != "cluster.json").ToList();
             Init(line);
             Assert.Empty(before.Except(Contents()));
         }
@@ -75,8 +76,8 @@ public sealed class InitFolderTests : IDisposable
         var nodes = Directory.GetDirectories(Folder, "fastlog-node-*").Order()
             .Select(folder => NodeSettings.Read(new($"{folder}/server.properties") { IsFromEnvironment = false }));
         Assert.All(nodes, node => Assert.Empty(node.Warnings));
-        Assert.Equal(
-            expected, string.Join(' ', nodes.Where(node => node.Config.IsController).Select(node => node.Config.NodeId)));
+        var controllers = nodes.Select(node => node.Config).Where(config => config.IsController);
+        Assert.Equal(expected, string.Join(' ', controllers.Select(config => config.NodeId)));
     }
 
     [Fact]
@@ -182,7 +183,7 @@ public sealed class InitFolderTests : IDisposable
         Init(Three);
 
         Assert.False(Directory.Exists(Path.Combine(Folder, ".unfinished")));
-        Assert.Equal("700", Convert.ToString((int)File.GetUnixFileMode(Folder), 8));
+        Assert.Equal("700", ModeOf(Folder));
     }
 
     [Fact]
@@ -195,6 +196,8 @@ public sealed class InitFolderTests : IDisposable
         Assert.Throws<IOException>(() => folder.Write(files, folder.ReadCluster()));
         Assert.Equal(before, Contents());
     }
+
+    private static string ModeOf(string path) => Convert.ToString((int)File.GetUnixFileMode(path), 8);
 
     private string Init(string line) => Run(Folder, line.Split(' '));
 

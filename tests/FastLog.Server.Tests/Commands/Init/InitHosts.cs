@@ -5,6 +5,7 @@ using FastLog.Hosting;
 using FastLog.Network;
 using FastLog.Security;
 using FastLog.Security.Properties;
+using FastLog.Testing.Programs;
 
 namespace FastLog.Server.Tests.Commands.Init;
 
@@ -49,7 +50,10 @@ internal sealed class InitHosts : IAsyncDisposable
 
     /// <summary>The options for ports that no other test has.</summary>
     public string PortOptions =>
-        $"--port clients={_ports[0]} --port controller={_ports[1]} --port nodes={NodesPort} --port http={HttpPort}";
+        $"--port clients={_ports[0]} --port controller={ControllerPort} "
+        + $"--port nodes={NodesPort} --port http={HttpPort}";
+
+    public int ControllerPort => _ports[1];
 
     public int NodesPort => _ports[2];
 

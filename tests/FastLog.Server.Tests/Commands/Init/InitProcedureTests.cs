@@ -19,6 +19,7 @@ public sealed class InitProcedureTests : IAsyncDisposable
     private static readonly string[] Three = [First, "127.0.0.3", "127.0.0.4"];
 
     private readonly InitHosts _hosts = new();
+    private readonly CookieContainer _cookies = new();
 
     public ValueTask DisposeAsync() => _hosts.DisposeAsync();
 
@@ -43,7 +44,17 @@ public sealed class InitProcedureTests : IAsyncDisposable
         await admin.CreateTopicAsync(new NewTopic("orders", 4, 4));
         Assert.Equal(HttpStatusCode.OK, await ScrapeAsync(Fourth, "prometheus", "prod/admin/ca.pem"));
 
+        // The console's session is older than the new CA.
+        using var browser = HttpClientOf("prod/admin/ca.pem");
+        using var login = new StringContent(
+            $$"""{"user": "admin", "password": "{{PasswordOf("admin")}}"}""", Encoding.UTF8, "application/json");
+        using var session = await browser.PostAsync(UrlOf(First, "api/v1/session"), login);
+        Assert.Contains("orders", await browser.GetStringAsync(UrlOf(First, "api/v1/topics")));
+
         await ReplaceAuthorityAsync();
+
+        using var later = HttpClientOf("prod/5-drop-old-ca/ca.pem");
+        Assert.Contains("orders", await later.GetStringAsync(UrlOf(First, "api/v1/topics")));
     }
 
     [Theory]
@@ -127,6 +138,11 @@ public sealed class InitProcedureTests : IAsyncDisposable
         var refused = await Assert.ThrowsAsync<KafkaException>(() => app.CreateTopicAsync(new NewTopic("t", 1, 1)));
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, refused.ErrorCode);
 
+        var (_, _, errors) = await _hosts.Fastlog.RunAsync(
+            $"fastlog cluster quorum --bootstrap-controller {First}:{_hosts.ControllerPort} "
+            + "--command-config prod/admin/app.properties");
+        Assert.Contains("CLUSTER_AUTHORIZATION_FAILED", errors);
+
         // Neither a user's password nor a certificate of the CA opens the listener between nodes.
         await using var stranger = new AdminClient(new ClientOptions
         {
@@ -208,12 +224,20 @@ public sealed class InitProcedureTests : IAsyncDisposable
 
     private async Task<HttpStatusCode> ScrapeAsync(string host, string? user, string trustStore)
     {
-        var tls = TlsClientChannels.ForHttps(new() { TrustStore = new() { Location = _hosts.PathOf(trustStore) } });
-        using var http = new HttpClient(new SocketsHttpHandler { SslOptions = tls, UseProxy = false });
+        using var http = HttpClientOf(trustStore);
         http.DefaultRequestHeaders.Authorization = user is null
             ? null
             : new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{PasswordOf(user)}")));
-        using var response = await http.GetAsync(new Uri($"https://{host}:{_hosts.HttpPort}/metrics"));
+        using var response = await http.GetAsync(UrlOf(host, "metrics"));
         return response.StatusCode;
     }
+
+    private HttpClient HttpClientOf(string trustStore) => new(new SocketsHttpHandler
+    {
+        SslOptions = TlsClientChannels.ForHttps(new() { TrustStore = new() { Location = _hosts.PathOf(trustStore) } }),
+        CookieContainer = _cookies,
+        UseProxy = false,
+    });
+
+    private Uri UrlOf(string host, string path) => new($"https://{host}:{_hosts.HttpPort}/{path}");
 }

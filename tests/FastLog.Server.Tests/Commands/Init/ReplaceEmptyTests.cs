@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using FastLog.Client;
 using FastLog.Cluster;
 using FastLog.Configs;
@@ -78,14 +79,15 @@ public sealed class ReplaceEmptyTests : IDisposable
         BrokerConfig.Parse(
             ServerProperties.Empty.With(
             [
-                "node.id=2", $"process.roles={roles}", $"log.dirs={logDirs}", $"listeners=PLAINTEXT://h1:9092{listener}",
+                "node.id=2", $"process.roles={roles}", $"log.dirs={logDirs}",
+                $"listeners=PLAINTEXT://h1:9092{listener}",
                 "controller.listener.names=CONTROLLER", "controller.quorum.bootstrap.servers=h1:9093,h2:9093",
             ]),
             "h1").Config;
 
     private static IReadOnlyList<FormattedDirectory> Format(string logDirs, bool isDryRun = false) =>
         StorageFormatter.Format(
-            new StorageFormat { Config = ConfigOf(logDirs), ClusterId = "new", ReplacesEmpty = true, IsDryRun = isDryRun },
+            new() { Config = ConfigOf(logDirs), ClusterId = "new", ReplacesEmpty = true, IsDryRun = isDryRun },
             new PosixFileSystem(),
             TimeProvider.System);
 
@@ -99,6 +101,7 @@ public sealed class ReplaceEmptyTests : IDisposable
 
     private Task<NodeHost> StartAsync() => NodeHost.StartAsync(Data, [ScratchDirectory.SmallJournal]);
 
-    private Dictionary<string, byte[]> Files() =>
-        Directory.GetFiles(_scratch.Path, "*", SearchOption.AllDirectories).ToDictionary(path => path, File.ReadAllBytes);
+    private Dictionary<string, string> Files() =>
+        Directory.GetFiles(_scratch.Path, "*", SearchOption.AllDirectories)
+            .ToDictionary(path => path, path => Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path))));
 }
