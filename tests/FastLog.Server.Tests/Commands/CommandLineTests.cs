@@ -138,7 +138,7 @@ public class CommandLineTests
     [InlineData("consume t --count x", "Cannot parse argument 'x' for option '--count'")]
     [InlineData("cluster", "a command is missing: describe, health, events, safe-to-stop, quorum, elect, reassign, "
         + "drain, balance, auto-balance, cordon, uncordon, verify, skip-damage, restore, features, "
-        + "add-controller, remove-controller, unregister, clients, capacity, zones, demo")]
+        + "add-controller, remove-controller, unregister, clients, capacity, zones, init, demo")]
     [InlineData("cluster zones --seconds 0", "--seconds must be from 1 to 3600")]
     [InlineData("cluster capacity --seconds 0", "--seconds must be from 1 to 60")]
     public void A_mistake_is_named(string line, string mistake) => Assert.Equal(mistake, CommandLine.Mistake(Root.Parse(line)));
