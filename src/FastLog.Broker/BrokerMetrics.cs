@@ -65,6 +65,11 @@ public sealed class BrokerMetrics : IDisposable
             TransactionMetrics.Attach(coordination, clients.Coordinators.Transactions.Coordinator, time);
             ShareMetrics.Attach(coordination, clients.Coordinators.Shares);
             Attach(meter, clients.Counts);
+            meter.CreateObservableCounter(
+                "fastlog.refused.writes",
+                () => clients.Trouble.Refusals.LostWritesCount,
+                null,
+                "Errors that lose a write, because the producer will not send it again; 'fastlog trouble' lists them.");
             QuotaMetrics.Attach(meter, clients.Counts.Quotas);
             MirrorMetrics.Attach(meter, node.Mirrors!, node.NodeId, time);
             CapacityMetrics.Attach(meter, clients.Capacity.Monitor);

@@ -67,7 +67,8 @@ public interface IResponse : IMessage
     }
 
     /// <summary>Gives every error in the response, each partition, topic or resource that failed; nothing when all is well.</summary>
-    void CollectErrors(IErrorCollector errors);
+    /// <returns>Whether there was any.</returns>
+    bool CollectErrors(IErrorCollector errors);
 }
 
 /// <summary>An answer, or a part of one, that can still become an error after it was filled in.</summary>
@@ -83,7 +84,16 @@ public interface IErrorCollector
 {
     /// <summary>One more error, never <see cref="ErrorCode.None"/>.</summary>
     void Add(ErrorCode error);
+
+    /// <summary>The same with what the response says beside the error.</summary>
+    void Add(ErrorCode error, in ErrorPlace place, string? message) => Add(error);
 }
+
+/// <summary>The topic and partition that an error in a response concerns.</summary>
+/// <param name="Topic">Null or empty if the response names none.</param>
+/// <param name="TopicId">Empty if the response has none.</param>
+/// <param name="Partition">Null if the error is not that of one partition.</param>
+public readonly record struct ErrorPlace(string? Topic, Guid TopicId, int? Partition);
 
 /// <summary>A record of the metadata log.</summary>
 public interface IMetadataRecord : IMessage

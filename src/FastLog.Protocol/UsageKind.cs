@@ -14,4 +14,10 @@ public enum UsageKind : sbyte
 
     /// <summary>A client's requests of any API.</summary>
     Requests = 3,
+
+    /// <summary>Errors of a client or a partition, without those that are <see cref="ErrorEffect.Routine"/>.</summary>
+    Errors = 4,
+
+    /// <summary>The same for errors that concern a whole topic. They are reported under its partition 0.</summary>
+    TopicErrors = 5,
 }

@@ -21,7 +21,7 @@ public sealed class FolderLayerTests
     private const string Cluster = "Balancing Events Node/Lifecycle Node/Network < Failover < Health Node Recovery"
         + " < Capacity < . < KafkaNames";
 
-    private const string Broker = "Loggers Memory < Requests Authentication Authorization Quotas Racks Usage"
+    private const string Broker = "Loggers Memory < Requests Authentication Authorization Quotas Racks Trouble Usage"
         + " < Changes Forwarding < Topics Delayed FetchSessions < Configs Fetching Replicas Telemetry < Coordinators"
         + " < Schemas < Groups Shares Lag History < Producers Transactions < Streams"
         + " < Listeners KafkaNames Mirrors Nodes < .";

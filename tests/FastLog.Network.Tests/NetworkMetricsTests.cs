@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Diagnostics.Metrics;
+using FastLog.Protocol;
 
 namespace FastLog.Network.Tests;
 
@@ -115,10 +116,10 @@ public sealed class NetworkMetricsTests : IDisposable
         Action record = () =>
         {
             var times = default(RequestTimes);
-            times.Begin(latency, latency.Now());
-            times.MarkWaiting();
+            times.Begin(TimeProvider.System, latency, TimeProvider.System.GetTimestamp(), default);
+            times.MarkWaiting(RequestPhase.Disk);
             times.MarkCompleted();
-            times.Record(latency.Now());
+            times.Record(TimeProvider.System.GetTimestamp());
             recorded++;
         };
 

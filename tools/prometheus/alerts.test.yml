@@ -664,6 +664,24 @@ tests:
   - interval: 1m
     input_series:
       - *running
+      - series: fastlog_refused_writes_total{job="fastlog",instance="a"}
+        values: 0x9 1x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+      - { expr: ALERTS, eval_time: 30m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogWritesRefused
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, instance: a }
+            exp_annotations:
+              summary: "a refuses writes that their producers will not send again."
+              action: "Run 'fastlog trouble', which names each client with its topic and error."
+              runbook: monitoring.md#who-is-refused-or-slow
+
+  - interval: 1m
+    input_series:
+      - *running
       - series: fastlog_certificate_remaining_seconds{job="fastlog",instance="a",listener="SSL"}
         values: 1300000x9 1209000-60x60
     promql_expr_test:

@@ -353,6 +353,16 @@ groups:
           action: "Run 'fastlog cluster health', which names the topic or group and the client."
           runbook: faults.md#clients-fill-the-memory
 
+      - alert: FastLogWritesRefused
+        expr: increase(fastlog_refused_writes_total[10m]) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} refuses writes that their producers will not send again."
+          action: "Run 'fastlog trouble', which names each client with its topic and error."
+          runbook: monitoring.md#who-is-refused-or-slow
+
       - alert: FastLogCertificateExpiring
         expr: fastlog_certificate_remaining_seconds < 14 * 86400
         for: 15m

@@ -22,6 +22,9 @@ internal static class SaslReplies
 
         if (answer.Closes)
         {
+            // The reason may quote a ticket or a token.
+            var with = gate.Mechanism is { } mechanism ? $" with {mechanism}" : "";
+            state.Trouble?.OnFailedLogin(connection, answer.Error.Name(), $"A login{with} failed; the log says why.");
             await gate.DelayFailureAsync().ConfigureAwait(false);
             connection.CloseWhenAnswered($"the login failed: {answer.Reason}");
         }

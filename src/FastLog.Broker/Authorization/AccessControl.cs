@@ -16,8 +16,7 @@ public sealed class AccessControl(ApiRights rights, Authorizer authorizer)
     public ErrorCode Check(in RequestContext context)
     {
         var api = (ApiKey)context.Header.ApiKey;
-        return rights.Find(api)!.Whole is { } right
-            && !authorizer.Has(context.Requester, right, AclBinding.ClusterName, api, isAsked: true)
+        return rights.Find(api)!.Whole is { } right && !Has(context, right, AclBinding.ClusterName, isAsked: true)
             ? right.Refusal
             : ErrorCode.None;
     }
@@ -25,9 +24,21 @@ public sealed class AccessControl(ApiRights rights, Authorizer authorizer)
     /// <summary>Whether a request may touch a resource.</summary>
     public ErrorCode Check(in RequestContext context, AclResourceType type, string name, bool isAsked)
     {
+        var right = rights.Find((ApiKey)context.Header.ApiKey)!.On(type);
+        return Has(context, right, name, isAsked) ? ErrorCode.None : right.Refusal;
+    }
+
+    /// <summary>Whether the sender has a right. The connection remembers one that is asked for and denied.</summary>
+    internal bool Has(in RequestContext context, Right right, string name, bool isAsked)
+    {
         var api = (ApiKey)context.Header.ApiKey;
-        var right = rights.Find(api)!.On(type);
-        return authorizer.Has(context.Requester, right, name, api, isAsked) ? ErrorCode.None : right.Refusal;
+        var has = authorizer.Has(context.Requester, right, name, api, isAsked);
+        if (!has && isAsked && context.Connection?.State is ConnectionState state)
+        {
+            state.LastDenial = new(api, right, name);
+        }
+
+        return has;
     }
 }
 
@@ -47,8 +58,7 @@ internal static class RequestAccess
 
     /// <summary>Whether the sender has a right that the request needs beside the declared one.</summary>
     public static bool Has(this in RequestContext context, Right right, string name) =>
-        context.Access?.Authorizer.Has(context.Requester, right, name, (ApiKey)context.Header.ApiKey, isAsked: true)
-        ?? true;
+        context.Access?.Has(context, right, name, isAsked: true) ?? true;
 
     /// <summary>The same as <see cref="Check"/> for the cluster.</summary>
     public static ErrorCode CheckCluster(this in RequestContext context) =>

@@ -206,7 +206,7 @@ public sealed class FetchOperation(
             var satisfied = _reads.ReadAll(replicas, _limits, _cold!);
             if (_reads.IsWithinPass)
             {
-                _context.Response.MarkWaiting();
+                _context.Response.MarkWaiting(RequestPhase.Disk);
             }
             else if (satisfied || (final && !WaitsForSlowDisk))
             {
@@ -215,6 +215,7 @@ public sealed class FetchOperation(
             else
             {
                 _reads.ReleaseLeases();
+                _context.Response.MarkWaiting(_reads.ExpectsFirstRecords ? RequestPhase.Disk : RequestPhase.Idle);
                 StartTimer();
             }
 
@@ -310,7 +311,6 @@ public sealed class FetchOperation(
         {
             _timed = true;
             _waitLeftMs = Math.Max(0, _waitLeftMs - (long)TimeInLine.TotalMilliseconds);
-            _context.Response.MarkWaiting();
             Hold();
             ScheduleNext();
         }

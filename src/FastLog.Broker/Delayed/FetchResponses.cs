@@ -38,6 +38,7 @@ public sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCache?
         var response = _messages.Get();
         response.Reset();
         response.WaitedMicros = (long)waited.TotalMicroseconds;
+        context.Response.Topic = FindHeaviestTopic(reads);
         if (context.Quotas?.TryFetch(context, reads.RecordsBytes) is > 0 and var waitMs)
         {
             response.ThrottleTimeMs = waitMs;
@@ -105,6 +106,20 @@ public sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCache?
         {
             sessions?.Remove(begun.Id);
         }
+    }
+
+    private static string? FindHeaviestTopic(FetchReads reads)
+    {
+        (string? Topic, long Bytes) heaviest = (null, -1);
+        foreach (ref readonly var read in reads.All)
+        {
+            if (read.Records.SizeInBytes > heaviest.Bytes)
+            {
+                heaviest = (read.Partition?.Topic, read.Records.SizeInBytes);
+            }
+        }
+
+        return heaviest.Topic;
     }
 
     private static void Count(ConnectionUsage? usage, FetchReads reads, UsageKind kind)

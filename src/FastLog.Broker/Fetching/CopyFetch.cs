@@ -17,7 +17,7 @@ internal static class CopyFetch
         request.DecodeFrom(body, context.Version);
         var refusal = context.CheckCluster();
         var asker = refusal == ErrorCode.None ? context.WithoutQuota() : context;
-        asker.Response.MarkWaiting();
+        asker.Response.MarkWaiting(RequestPhase.Disk);
         _ = RequestHandler<FetchRequest, FetchResponse>.AnswerLaterAsync(
             asker, new(CopyService.AnswerAsync(replicas, request, refusal)));
     }

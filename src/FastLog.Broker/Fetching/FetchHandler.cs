@@ -129,7 +129,7 @@ public sealed class FetchHandler : RequestHandler
             return;
         }
 
-        context.Response.MarkWaiting();
+        context.Response.MarkWaiting(RequestPhase.Idle);
         line.Add(operation);
     }
 

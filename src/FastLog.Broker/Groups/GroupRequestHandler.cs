@@ -38,7 +38,8 @@ internal abstract class GroupRequestHandler<TRequest, TResponse>(
         NameTopics(request, context.Version);
         var complete = context.Access is null ? null : TakeOutRefused(context, request);
         // The shard may answer from another thread before this one has returned.
-        context.Response.MarkWaiting();
+        var waitsForMembers = ApiKey is ApiKey.JoinGroup or ApiKey.SyncGroup;
+        context.Response.MarkWaiting(waitsForMembers ? RequestPhase.Idle : RequestPhase.Coordinator);
         var reply = new GroupReply<TResponse>(context);
         var (origin, room) = (GroupOrigins.Of(context), context.Room);
         var give = complete is null ? reply.Give : complete + reply.Give;

@@ -20,6 +20,7 @@ using FastLog.Broker.Requests;
 using FastLog.Broker.Schemas;
 using FastLog.Broker.Telemetry;
 using FastLog.Broker.Topics;
+using FastLog.Broker.Trouble;
 using FastLog.Broker.Usage;
 using FastLog.Cluster;
 using FastLog.Cluster.Health;
@@ -86,6 +87,8 @@ public sealed class ClientService : NodeService, IAsyncDisposable
         ProducerIds = new ProducerIds(node.NodeId, () => node.BrokerEpoch, node.Channel);
         Telemetry = new ClientMetricsReceiver(view, config.TelemetryBytesMax, time);
         Usage = new UsageService(node, time, heapBytes);
+        Trouble = new TroubleWatch(node, Usage, loggers, time);
+        node.FindRefusedWrites = () => Trouble.Refusals.Check(node.NodeId, Usage.NowMs);
         Coordinators = new(node, config, ProducerIds, BackgroundWork.OnPool, loggers, time, authorizer);
         node.Coordinators.Watch(Coordinators.FindProblems);
         node.FindDeadLetterProblems = Coordinators.Shares.FindForbiddenDeadLetters;
@@ -124,6 +127,7 @@ public sealed class ClientService : NodeService, IAsyncDisposable
             Traffic = Traffic,
             Racks = Racks,
             Usage = Usage,
+            Trouble = Trouble,
             Budget = Budget,
             Warnings = Warnings,
         };
@@ -219,6 +223,9 @@ public sealed class ClientService : NodeService, IAsyncDisposable
 
     /// <summary>Counts who causes the load.</summary>
     internal UsageService Usage { get; }
+
+    /// <summary>Notes who is refused or slow.</summary>
+    internal TroubleWatch Trouble { get; }
 
     /// <summary>Opens the listeners; when this returns clients are served.</summary>
     /// <exception cref="IOException">An address cannot be taken.</exception>

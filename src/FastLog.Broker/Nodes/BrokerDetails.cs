@@ -79,7 +79,7 @@ internal sealed class BrokerDetails(ClientService broker)
         }
     }
 
-    /// <summary>Adds what has to be waited for: the broker's capacity and usage, and the lag of groups.</summary>
+    /// <summary>Adds what has to be waited for: the broker's capacity, usage and trouble, and the lag of groups.</summary>
     public async ValueTask<DescribeClusterResponse> AddMeasuredAsync(
         DescribeClusterResponse response, DescribeClusterRequest request, RequestContext context)
     {
@@ -92,6 +92,12 @@ internal sealed class BrokerDetails(ClientService broker)
         {
             // A socket's thread has no time to walk all meters.
             await NodeEnvironment.Current.Run(() => broker.Usage.AddTo(response, request, context))
+                .ConfigureAwait(false);
+        }
+
+        if (request.TroubleWindowMs > 0)
+        {
+            await NodeEnvironment.Current.Run(() => broker.Trouble.AddTo(response, request.TroubleWindowMs, context))
                 .ConfigureAwait(false);
         }
 

@@ -120,6 +120,7 @@ internal sealed class DescribeClusterHandler(IBrokerView view, DescribedNodes en
             .Concat(node.Stalls.Select(stall => (stall.NodeId, stall.Name, stall.Text)))
             .Concat(node.FindKeyProblems().Concat(node.FindConfigProblems()).Concat(BacklogCheck.Of(node))
                 .Concat(SaturationCheck.Of(node))
+                .Concat(node.FindRefusedWrites())
                 .Concat(mayDescribe ? node.FindMemoryProblems() : [])
                 .Select(check => (node.NodeId, check.Name, Text: check.Reason)));
         foreach (var one in ailments)

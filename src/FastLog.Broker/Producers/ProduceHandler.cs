@@ -62,6 +62,7 @@ public sealed partial class ProduceHandler(
         var admission = request.TransactionalId is not null && gate is not null
             ? gate.Look(request, context.Version, refusals, context.State.UsualPartitions)
             : ProduceAdmission.Known;
+        context.Response.Topic = request.TopicData.Count > 0 ? request.TopicData[0].Name : null;
         var produce = _operations.Rent();
         produce.Begin(context, request.Acks, request.TimeoutMs);
         produce.BeginAppends(this, isTransactional: request.TransactionalId is not null);

@@ -92,7 +92,7 @@ internal sealed partial class ProduceOperation
         /// <summary>The handler adds no more.</summary>
         public void End()
         {
-            _produce._context.Response.MarkWaiting();
+            _produce._context.Response.MarkWaiting(RequestPhase.Disk);
             if (!_produce.IsInPass)
             {
                 Rounds.Start();

@@ -30,6 +30,7 @@ internal sealed partial class ProduceOperation(
     private readonly ProduceResponse _response = new();
     private List<PartitionWait> _waits = [];
     private int _waitCount;
+    private PartitionWait? _lastSettled;
     private int _timeoutMs;
 
     // Partitions count it down while others are still appended to; it is below 0 until Start adds how many there are.
@@ -51,7 +52,7 @@ internal sealed partial class ProduceOperation(
         BeginLife();
         (_context, Acks, _timeoutMs) = (context, acks, timeoutMs);
         _response.Reset();
-        (_waitCount, _pendingCount) = (0, 0);
+        (_waitCount, _pendingCount, _lastSettled) = (0, 0, null);
         (_hasDeadline, _isLedElsewhere, _hasFailed, _isAbandoned, IsInPass) = (false, false, false, false, true);
     }
 
@@ -66,6 +67,7 @@ internal sealed partial class ProduceOperation(
         _hasDeadline |= Acks == AcksAll && DependsOnOthers(partition);
         var wait = _waits[_waitCount++];
         (wait.Partition, wait.Entry) = (partition, entry);
+        wait.FollowerMark = partition.MarkFollowerWait(Acks == AcksAll);
         return wait;
     }
 
@@ -119,7 +121,7 @@ internal sealed partial class ProduceOperation(
         // One extra pending keeps a partition from answering before the count down below.
         if (Interlocked.Add(ref _pendingCount, _waitCount + 1) > 1 && !_isAbandoned)
         {
-            _context.Response.MarkWaiting();
+            _context.Response.MarkWaiting(RequestPhase.Disk);
             if (_hasDeadline)
             {
                 _context.Response.MarkStored((long)_waitCount * WaitBytes);
@@ -136,6 +138,8 @@ internal sealed partial class ProduceOperation(
         if (_hasFailed)
         {
             // acks=0 has no answer to carry an error: the closed connection tells the client to look again.
+            (_context.Connection.State as ConnectionState)?.Trouble
+                ?.OnErrors(_context.Connection, _response, isSent: false);
             _context.Response.CloseConnection("a produce with acks=0 failed");
         }
         else
@@ -167,6 +171,7 @@ internal sealed partial class ProduceOperation(
             Release();
         }
 
+        NoteWait();
         var wasHeldInVain = false;
         for (var i = 0; i < _waitCount; i++)
         {
@@ -192,6 +197,24 @@ internal sealed partial class ProduceOperation(
         }
 
         _context.RespondOrClose(_response);
+    }
+
+    // The partition that settled last has kept the answer waiting.
+    private void NoteWait()
+    {
+        if (_lastSettled is not { } last)
+        {
+            return;
+        }
+
+        var response = _context.Response;
+        response.Topic = last.Partition.Topic;
+        if (DependsOnOthers(last.Partition) && (long)response.EndWaiting().TotalMilliseconds is > 0 and var waitedMs
+            && last.Partition.MeasureFollowerWait(Acks == AcksAll, last.FollowerMark, waitedMs) is var wait
+            && wait is { Ms: > 0, FollowerId: >= 0 })
+        {
+            response.MarkWaitedFor(wait.FollowerId, Math.Min(wait.Ms, waitedMs));
+        }
     }
 
     // The records were appended with acks=1, and then refused by a leader that has lost its followers.
@@ -247,11 +270,14 @@ internal sealed partial class ProduceOperation(
 
         public Entry Entry { get; set; } = null!;
 
+        /// <summary>See <see cref="Partition.MarkFollowerWait"/>.</summary>
+        public long FollowerMark { get; set; }
+
         public ErrorCode Error { get; private set; }
 
         public override void OnSettled(ErrorCode error)
         {
-            Error = error;
+            (Error, operation._lastSettled) = (error, this);
             operation.CountDown();
         }
     }

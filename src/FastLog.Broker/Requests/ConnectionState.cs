@@ -5,6 +5,7 @@ using FastLog.Broker.Memory;
 using FastLog.Broker.Producers;
 using FastLog.Broker.Quotas;
 using FastLog.Broker.Racks;
+using FastLog.Broker.Trouble;
 using FastLog.Broker.Usage;
 using FastLog.Network;
 using FastLog.Protocol;
@@ -45,6 +46,16 @@ public sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princip
 
     /// <summary>Counts what this connection does; null on a controller's listener.</summary>
     internal ConnectionUsage? Usage { get; init; }
+
+    /// <summary>Notes who is refused; null on a controller's listener. All connections share it.</summary>
+    internal TroubleWatch? Trouble { get; init; }
+
+    /// <summary>The last right that the client lacked; any thread may replace it.</summary>
+    internal Denial? LastDenial { get; set; }
+
+    /// <summary>Whether its last request for metadata allowed topics to be created. Producers always do, admin clients
+    /// never, and of the common consumers only Java's.</summary>
+    internal bool AsksAsProducer { get; set; }
 
     /// <summary>Bounds what clients pile up; null where nothing does. All connections share it.</summary>
     public StateBudget? Budget { get; init; }

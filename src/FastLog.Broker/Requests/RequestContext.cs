@@ -132,7 +132,15 @@ public readonly struct RequestContext(Connection connection, RequestHeader heade
         new ResponseHeader(Header.CorrelationId).Encode(ref writer, (ApiKey)Header.ApiKey, version);
         message.Encode(ref writer, version);
         writer.Flush();
-        (Connection.State as ConnectionState)?.Errors.CountIn(message);
+        if (message.ThrottleTimeMs is > 0 and var throttleMs)
+        {
+            Response.MarkThrottled(throttleMs);
+        }
+
+        if (Connection.State is ConnectionState state && state.Errors.CountIn(message))
+        {
+            state.Trouble?.OnErrors(Connection, message);
+        }
     }
 
     private sealed record ForwardedClient(Requester Requester, AccessControl? Access, bool IsNode = false)

@@ -6,6 +6,7 @@ using FastLog.Broker.Memory;
 using FastLog.Broker.Producers;
 using FastLog.Broker.Quotas;
 using FastLog.Broker.Racks;
+using FastLog.Broker.Trouble;
 using FastLog.Broker.Usage;
 using FastLog.Network;
 using FastLog.Protocol;
@@ -42,6 +43,12 @@ public sealed class RequestDispatcher : IRequestProcessor
     /// <summary>Counts who causes the load; null on a controller's listener.</summary>
     internal UsageService? Usage { get; init; }
 
+    /// <summary>Notes who is refused or slow; null where <see cref="Usage"/> is.</summary>
+    internal TroubleWatch? Trouble { get; init; }
+
+    /// <inheritdoc/>
+    IRequestWatcher? IRequestProcessor.Watcher => Trouble;
+
     /// <summary>Bounds what clients pile up; null where nothing does.</summary>
     internal StateBudget? Budget { get; init; }
 
@@ -77,7 +84,7 @@ public sealed class RequestDispatcher : IRequestProcessor
         if (connection.IsInProcess)
         {
             // The node itself asks, so it needs no login, and has all rights and no quota.
-            connection.State = new ConnectionState(Errors, KafkaPrincipal.Anonymous) { Usage = usage };
+            connection.State = new ConnectionState(Errors, KafkaPrincipal.Anonymous) { Usage = usage, Trouble = Trouble };
             connection.TryIntroduce(PeerKind.Operator);
             return;
         }
@@ -91,6 +98,7 @@ public sealed class RequestDispatcher : IRequestProcessor
             Traffic = Traffic,
             Racks = Racks,
             Usage = usage,
+            Trouble = Trouble,
             Budget = Budget,
             Refused = new RefusedBatches(Warnings),
         };
@@ -131,7 +139,7 @@ public sealed class RequestDispatcher : IRequestProcessor
 
         var reader = new MessageReader(frame, state.Strings);
         var header = RequestHeader.Decode(ref reader);
-        state.ClientId = header.ClientId;
+        (state.ClientId, response.Header) = (header.ClientId, header);
         state.RequestsCount++;
         state.Usage?.CountRequest(state, frame.Length);
         if (connection.Kind == PeerKind.Unknown && !connection.TryIntroduce(PeerKinds.Of(header)))
@@ -149,6 +157,11 @@ public sealed class RequestDispatcher : IRequestProcessor
 
         if (state.Gate?.WhyClosed(handler.ApiKey) is { } reason)
         {
+            // The reason may quote a token.
+            Trouble?.OnFailedLogin(
+                connection,
+                ErrorCode.IllegalSaslState.Name(),
+                $"The client sent {handler.ApiKey} without a login, or after its session had expired.");
             response.CloseConnection(reason);
             return;
         }
@@ -157,7 +170,9 @@ public sealed class RequestDispatcher : IRequestProcessor
         // knows.
         if (handler.ApiKey != ApiKey.ApiVersions && !ApiCatalog.Get(handler.ApiKey).Serves(header.ApiVersion))
         {
-            response.CloseConnection($"{handler.ApiKey} version {header.ApiVersion} is not supported");
+            var unsupported = $"{handler.ApiKey} version {header.ApiVersion} is not supported";
+            Trouble?.OnClosing(connection, handler.ApiKey, ErrorCode.UnsupportedVersion, unsupported);
+            response.CloseConnection(unsupported);
             return;
         }
 

@@ -15,7 +15,8 @@ public sealed class RequestErrors
         _counts.SelectMany((counts, api) => counts.All().Select(counted => ((ApiKey)api, counted.Error, counted.Count)));
 
     /// <summary>Counts the errors in a response: one for each partition, topic or resource that failed.</summary>
-    public void CountIn(IResponse response) => response.CollectErrors(_counts[(int)response.ApiKey]);
+    /// <returns>Whether there was any.</returns>
+    public bool CountIn(IResponse response) => response.CollectErrors(_counts[(int)response.ApiKey]);
 
     private sealed class ErrorCounts : IErrorCollector
     {

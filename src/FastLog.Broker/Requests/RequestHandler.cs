@@ -69,7 +69,8 @@ internal abstract class RequestHandler<TRequest, TResponse> : RequestHandler, IM
         }
         else
         {
-            asker.Response.MarkWaiting();
+            // DescribeCluster waits only where it was asked to, as for a measurement.
+            asker.Response.MarkWaiting(ApiKey == ApiKey.DescribeCluster ? RequestPhase.Idle : RequestPhase.Coordinator);
             _ = AnswerLaterAsync(asker, handling);
         }
     }

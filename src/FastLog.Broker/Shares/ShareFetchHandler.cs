@@ -57,7 +57,7 @@ internal sealed class ShareFetchHandler(ShareService shares, LeaderHints hints, 
         else
         {
             session.PrefersCommitted = request.PrefersCommitted;
-            context.Response.MarkWaiting();
+            context.Response.MarkWaiting(RequestPhase.Idle);
             _ = AnswerAsync(context, request, session, partitions);
         }
     }
@@ -97,7 +97,7 @@ internal sealed class ShareFetchHandler(ShareService shares, LeaderHints hints, 
     // Java's consumer asks for a session again without a pause, so an answer at once would have both sides spin.
     private async Task RefuseLaterAsync(RequestContext context, ShareFetchRequest request, string? message)
     {
-        context.Response.MarkWaiting();
+        context.Response.MarkWaiting(RequestPhase.Idle);
         await shares.Context.PauseAsync(Math.Clamp(request.MaxWaitMs, 0, RefusalWaitMsMax)).ConfigureAwait(false);
         context.RespondOrClose(Refuse(ErrorCode.ShareSessionLimitReached, message));
     }

@@ -38,6 +38,7 @@ internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
             return Refuse(request.Topics);
         }
 
+        (context.Connection.State as ConnectionState)?.AsksAsProducer = request.AllowAutoTopicCreation;
         var created = await CreateMissingAsync(context, request).ConfigureAwait(false);
         if (request.Topics is { } wanted)
         {

@@ -1,4 +1,5 @@
 using FastLog.Broker.Requests;
+using FastLog.Metadata.Images;
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -18,6 +19,11 @@ internal sealed class ConnectionUsage(UsageService service, Connection connectio
     private KafkaPrincipal? _principal;
     private string? _clientId;
     private volatile UsageClient? _client;
+    private long _errorsCount;
+    private ErrorCode _lastError;
+
+    /// <summary>Who has sent the last request; <see cref="UsageClient.Others"/> before the login.</summary>
+    public UsageClient Client => _client ?? UsageClient.Others;
 
     /// <summary>Counts a request that the read loop is about to handle.</summary>
     public void CountRequest(ConnectionState state, long frameBytes)
@@ -47,16 +53,35 @@ internal sealed class ConnectionUsage(UsageService service, Connection connectio
 
     /// <summary>Begins to count the partitions of a produce or a fetch. Any thread may call it.</summary>
     public UsageTally BeginTally(UsageKind kind) =>
-        new(service.Meters, _recent.LastMs, _client ?? UsageClient.Others, kind);
+        new(service.Meters, _recent.LastMs, Client, kind);
 
     public void CountRecords(UsageKind kind, Guid topicId, int index, long bytes, long records) =>
-        service.Meters.CountRecords(
-            _recent.LastMs, _client ?? UsageClient.Others, new(kind, topicId, index), bytes, records);
+        service.Meters.CountRecords(_recent.LastMs, Client, new(kind, topicId, index), bytes, records);
+
+    /// <summary>Counts an error that is not routine. Any thread may call it.</summary>
+    /// <param name="error">The error.</param>
+    /// <param name="topic">Null if it concerns no topic that exists.</param>
+    /// <param name="index">The partition that the client has named, if any. It need not exist.</param>
+    /// <param name="nowMs">The time.</param>
+    public void CountError(ErrorCode error, TopicImage? topic, int? index, long nowMs)
+    {
+        Interlocked.Increment(ref _errorsCount);
+        _lastError = error;
+        service.Meters.ClientMeterOf(UsageKind.Errors, topic?.Id ?? Guid.Empty, Client, nowMs).Add(nowMs, 0, 0);
+        if (topic is not null)
+        {
+            var (kind, at) = index is { } named && topic.FindPartition(named) is not null
+                ? (UsageKind.Errors, named)
+                : (UsageKind.TopicErrors, 0);
+            service.Meters.PartitionsOf(kind, topic.Id).Of(at, nowMs).Add(nowMs, 0, 0);
+        }
+    }
 
     public void AddRatesTo(DescribeClusterResponse.OpenConnection entry)
     {
         var window = UsageWindow.Before(service.NowMs, RatesWindowMs);
         entry.RecentMs = window.LengthMs;
+        (entry.ErrorsCount, entry.LastError) = (_errorsCount, _lastError == ErrorCode.None ? null : _lastError.Name());
         if (_recent.AtStartOf(window) is { } start)
         {
             entry.RecentReceivedBytes = _receivedBytes - start.Received;

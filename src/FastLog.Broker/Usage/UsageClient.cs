@@ -6,6 +6,9 @@ internal sealed class UsageClient(string? user, string? clientId, string? host) 
     /// <summary>Stands for the user where the broker itself writes or reads. A principal always has a colon.</summary>
     public const string BrokerUser = "(broker)";
 
+    /// <summary>Stands for the user of a client that has not logged in.</summary>
+    public const string NoUser = "(no login)";
+
     private const int ClientIdLengthMax = 200;
 
     private readonly int _hash = HashCode.Combine(user, Shorten(clientId), host);

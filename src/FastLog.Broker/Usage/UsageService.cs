@@ -91,7 +91,7 @@ internal sealed class UsageService
         var (window, wallMs, image) = (UsageWindow.Before(NowMs, request.UsageWindowMs), WallMs, _node.Image);
         var (asker, only) = (context.Principal.ToString(), request.UsageOfTopic);
         var names = new Dictionary<Guid, string?>();
-        response.UsageMs = window.LengthMs;
+        (response.UsageMs, response.CountsErrors) = (window.LengthMs, true);
         response.HidesOtherUsers =
             !context.Allows(AclOperation.Describe, AclResourceType.Cluster, AclBinding.ClusterName);
         foreach (var (key, meter) in Meters.Partitions)
@@ -166,7 +166,8 @@ internal sealed class UsageService
     private void TakeTimesFromMeters()
     {
         var startedMs = WallMs - NowMs;
-        foreach (var (key, meter) in Meters.Partitions.Where(one => one.Key.Kind != UsageKind.Replicated))
+        var ofClients = Meters.Partitions.Where(one => one.Key.Kind is UsageKind.Written or UsageKind.Read);
+        foreach (var (key, meter) in ofClients)
         {
             var atMs = startedMs + meter.LastMs;
             var seen = key.Kind == UsageKind.Written ? new TopicUse(atMs, 0) : new TopicUse(0, atMs);

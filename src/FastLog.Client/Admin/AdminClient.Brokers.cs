@@ -40,6 +40,8 @@ public sealed partial class AdminClient
                 RequestsPerSecond = Rate(open.RecentRequestsCount, open.RecentMs),
                 ReceivedBytesPerSecond = Rate(open.RecentReceivedBytes, open.RecentMs),
                 SentBytesPerSecond = Rate(open.RecentSentBytes, open.RecentMs),
+                ErrorsCount = open.ErrorsCount < 0 ? null : open.ErrorsCount,
+                LastError = open.LastError,
             })];
 
         static double? Rate(long count, long ms) => ms > 0 ? Math.Round(1000.0 * count / ms, 2) : null;

@@ -54,4 +54,11 @@ public sealed record ConnectionDescription
 
     /// <summary>What the broker sent in that time.</summary>
     public double? SentBytesPerSecond { get; init; }
+
+    /// <summary>The errors that it has got, without those that clients deal with by themselves, such as
+    /// NOT_LEADER_OR_FOLLOWER; null from an older broker.</summary>
+    public long? ErrorsCount { get; init; }
+
+    /// <summary>The last of them, such as MESSAGE_TOO_LARGE.</summary>
+    public string? LastError { get; init; }
 }

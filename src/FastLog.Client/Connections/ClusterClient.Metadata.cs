@@ -111,7 +111,9 @@ internal sealed partial class ClusterClient
                 return found;
             }
 
-            if (error == ErrorCode.UnknownTopicOrPartition && allowAutoTopicCreation && !creates)
+            // A refusal is asked for again too: only that flag tells the broker that a producer loses its records.
+            if (error is ErrorCode.UnknownTopicOrPartition or ErrorCode.TopicAuthorizationFailed
+                && allowAutoTopicCreation && !creates)
             {
                 creates = true;
                 continue;

@@ -31,6 +31,11 @@ public static class AilmentCheck
             return ClientStateCheck.Of(text);
         }
 
+        if (name == RefusedWritesCheck.Name)
+        {
+            return RefusedWritesCheck.Of(text);
+        }
+
         if (name == SaturationCheck.Name)
         {
             return SaturationCheck.Of(text);

@@ -38,6 +38,7 @@ public sealed record HealthReport(
             .. facts.ConfigProblems,
             .. facts.TableProblems,
             .. facts.MemoryProblems,
+            .. facts.RefusedWrites,
             .. facts.Ailments.Select(ailment => AilmentCheck.Of(ailment.Name, ailment.Text)),
             .. facts.Stalls.Select(stall => AilmentCheck.Of(stall.Name, stall.Text)),
             .. facts.SaturatedDisks,

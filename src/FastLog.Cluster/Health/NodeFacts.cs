@@ -66,6 +66,9 @@ public sealed record NodeFacts(
     /// <summary>What clients fill its heap with.</summary>
     internal IReadOnlyList<HealthCheck> MemoryProblems { get; init; } = [];
 
+    /// <summary>The writes that it has lately refused for good.</summary>
+    internal IReadOnlyList<HealthCheck> RefusedWrites { get; init; } = [];
+
     /// <summary>Its queues that do not move.</summary>
     internal IReadOnlyList<Stall> Stalls { get; init; } = [];
 
@@ -99,6 +102,7 @@ public sealed record NodeFacts(
             ConfigProblems = node.FindConfigProblems(),
             TableProblems = node.FindTableProblems(),
             MemoryProblems = node.FindMemoryProblems(),
+            RefusedWrites = node.FindRefusedWrites(),
             Uploads = UploadFacts.Read(node),
             Journal = JournalHealth.Read(node),
             Stalls = node.Progress.Stalls,

@@ -141,6 +141,9 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     /// <summary>Reports that clients fill the heap. The owner of the clients' listeners sets this.</summary>
     public Func<IReadOnlyList<HealthCheck>> FindMemoryProblems { get; set; } = () => [];
 
+    /// <summary>Reports that clients lose writes. The owner of the clients' listeners sets this.</summary>
+    public Func<IReadOnlyList<HealthCheck>> FindRefusedWrites { get; set; } = () => [];
+
     /// <summary>Reports the dead letter topics that ACLs keep from being used. The queues' owner sets this.</summary>
     public Func<IEnumerable<string>> FindDeadLetterProblems { get; set; } = () => [];
 

@@ -67,6 +67,7 @@ internal sealed class ApiHost : IAsyncDisposable
         BrokerApi.Map(api);
         CapacityApi.Map(api);
         UsageApi.Map(api);
+        TroubleApi.Map(api);
         ApplyApi.Map(api);
         ZoneApi.Map(api);
         ConfigApi.Map(api);

@@ -41,6 +41,7 @@ public sealed class Connection
         _transport = transport;
         Id = id;
         ListenerName = listenerName;
+        Watcher = context.Processor.Watcher;
         var gate = new Lock();
         Queue = new ResponseQueue(this, gate);
         Admission = new RequestAdmission(this, context, gate);
@@ -115,6 +116,11 @@ public sealed class Connection
     public RequestAdmission Admission { get; }
 
     internal StallWatch StallWatch { get; }
+
+    internal IRequestWatcher? Watcher { get; }
+
+    /// <summary>Whether it is not read because its client is beyond a quota.</summary>
+    internal bool IsThrottled => Volatile.Read(ref _mute) is { IsOn: true };
 
     /// <summary>What the peer says that it is. That counts once it has logged in.</summary>
     public PeerKind Kind => HasProved ? _kind : PeerKind.Unknown;
@@ -339,7 +345,11 @@ public sealed class Connection
         }
     }
 
-    internal void Recycle(PendingResponse response) => _context.Recycle(response);
+    internal void Recycle(PendingResponse response)
+    {
+        Watcher?.OnFinished(this, response);
+        _context.Recycle(response);
+    }
 
     private async ValueTask<bool> TryHandshakeAsync()
     {
@@ -357,6 +367,7 @@ public sealed class Connection
             if (e is AuthenticationException)
             {
                 _context.Counters.CountHandshakeFailed();
+                Watcher?.OnHandshakeFailed(this);
             }
 
             Close("the handshake failed: " + e.Message, ConnectionFailure.LevelOf(e), ConnectionFailure.Trace(e));

@@ -12,6 +12,7 @@ internal sealed class ConnectionMute : IDisposable
     private readonly ITimer _timer;
     private long _began;
     private TimeSpan _duration;
+    private volatile bool _isOn;
 
     public ConnectionMute(RequestAdmission admission, TimeProvider time)
     {
@@ -20,17 +21,9 @@ internal sealed class ConnectionMute : IDisposable
         _timer = time.CreateTimer(_ => OnTime(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>Whether the connection is muted.</summary>
-    public bool IsOn
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _duration > TimeSpan.Zero;
-            }
-        }
-    }
+    /// <summary>Whether the connection is muted. It takes no lock, so the admission may ask inside of its own.
+    /// </summary>
+    public bool IsOn => _isOn;
 
     /// <summary>Mutes the connection from now on; a longer time that runs already stays.</summary>
     public void Extend(TimeSpan duration)
@@ -44,6 +37,7 @@ internal sealed class ConnectionMute : IDisposable
 
             if (_duration == TimeSpan.Zero)
             {
+                _isOn = true;
                 _admission.Mute();
             }
 
@@ -73,6 +67,7 @@ internal sealed class ConnectionMute : IDisposable
             {
                 _duration = TimeSpan.Zero;
                 _admission.Unmute();
+                _isOn = false;
             }
         }
     }

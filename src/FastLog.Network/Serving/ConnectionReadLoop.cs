@@ -27,7 +27,14 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
     private long _countedBytes;
     private int _needed = 1;
     private NetworkMetrics? _metrics;
+
+    // Null while nobody asks for times.
+    private TimeProvider? _time;
     private long _passStarted;
+
+    // What the next request has waited so far, and what it waits for since the last pass.
+    private PhaseTimes _waited;
+    private RequestPhase _waitsIn = RequestPhase.Idle;
 
     public long BytesReceived => reader.BytesReceived;
 
@@ -61,6 +68,9 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
 
             ReadOnlySequence<byte> buffer = result.Buffer;
             Verdict end = RunPass(ref buffer);
+            _waitsIn = end == Verdict.Wait ? _admission.WaitsIn
+                : buffer.IsEmpty ? RequestPhase.Idle
+                : RequestPhase.Socket;
             if (end == Verdict.Wait)
             {
                 reader.AdvanceTo(buffer.Start);
@@ -92,8 +102,7 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
     private Verdict RunPass(ref ReadOnlySequence<byte> buffer)
     {
         int requests = 0;
-        _metrics = context.Metrics;
-        _passStarted = _metrics?.Now() ?? 0;
+        BeginTimes();
         using var woken = FollowUp.OfferForWoken();
         _queue.BeginPass();
         try
@@ -111,6 +120,17 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
         }
     }
 
+    private void BeginTimes()
+    {
+        _metrics = context.Metrics is { IsOn: true } metrics ? metrics : null;
+        _time = _metrics?.Time ?? (connection.Watcher is null ? null : context.Time);
+        if (_time?.GetTimestamp() is { } now)
+        {
+            _waited.Add(_waitsIn, now - _passStarted);
+            _passStarted = now;
+        }
+    }
+
     private Verdict TakeFrames(ref ReadOnlySequence<byte> buffer, ref int requests)
     {
         while (true)
@@ -122,12 +142,11 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
                 ref rest, bytesMax, out ReadOnlySequence<byte> frame, out int sizeBytes);
             if (status == FrameStatus.BadSize)
             {
-                connection.Drain(
-                    $"a request cannot have {sizeBytes} bytes: 0 to {bytesMax} are allowed "
-                        + (_admission.LoginRequestBytesMax is null ? "(socket.request.max.bytes)" : "before the login")
-                        + (sizeBytes >> 16 == TlsHandshake ? "; the client speaks TLS, this listener does not" : ""),
-                    LogLevel.Warning,
-                    null);
+                var reason = $"a request cannot have {sizeBytes} bytes: 0 to {bytesMax} are allowed "
+                    + (_admission.LoginRequestBytesMax is null ? "(socket.request.max.bytes)" : "before the login")
+                    + (sizeBytes >> 16 == TlsHandshake ? "; the client speaks TLS, this listener does not" : "");
+                connection.Watcher?.OnTooLarge(connection, buffer.Slice(FrameDecoder.SizeFieldBytes), reason);
+                connection.Drain(reason, LogLevel.Warning, null);
                 return Verdict.Stop;
             }
 
@@ -201,9 +220,11 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
     /// <summary>Hands one frame, which was admitted, to the processor.</summary>
     private bool Process(in ReadOnlySequence<byte> frame, PendingResponse response)
     {
-        if (_passStarted != 0)
+        if (_time is not null)
         {
-            response.Times.Begin(_metrics!.Of(frame), _passStarted);
+            response.Times.Begin(_time, _metrics?.Of(frame), _passStarted, _waited);
+            response.RequestBytes = frame.Length;
+            _waited = default;
         }
 
         try

@@ -28,8 +28,9 @@ internal sealed class ConnectionSendLoop(Connection connection, ServingContext c
                     await output.Yield;
                 }
 
+                long started = connection.Watcher is null ? 0 : context.Time.GetTimestamp();
                 await SendTimedAsync(ready).ConfigureAwait(false);
-                Record(ready);
+                Record(ready, started);
                 Release(ready);
             }
 
@@ -89,21 +90,24 @@ internal sealed class ConnectionSendLoop(Connection connection, ServingContext c
     }
 
     /// <summary>Notes the times of what was sent in one go: one look at the clock for all of it.</summary>
-    private void Record(PendingResponse first)
+    private void Record(PendingResponse first, long started)
     {
-        if (context.Metrics is not { } metrics || metrics.Now() is not (not 0 and var sent))
+        NetworkMetrics? metrics = context.Metrics is { IsOn: true } listening ? listening : null;
+        if (metrics is null && connection.Watcher is null)
         {
             return;
         }
 
+        long sent = (metrics?.Time ?? context.Time).GetTimestamp();
         int count = 0;
         for (PendingResponse? response = first; response is not null; response = response.Next)
         {
+            response.Times.MarkSent(connection.Watcher is null ? 0 : sent - started);
             response.Times.Record(sent);
             count++;
         }
 
-        metrics.RecordSend(count);
+        metrics?.RecordSend(count);
     }
 
     private void Release(PendingResponse? response)

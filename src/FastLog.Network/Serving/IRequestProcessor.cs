@@ -5,6 +5,9 @@ namespace FastLog.Network;
 /// <summary>What a listener's connections hand their requests to.</summary>
 public interface IRequestProcessor
 {
+    /// <summary>Hears how long requests took. Without one, the clock is read for them only for metrics.</summary>
+    IRequestWatcher? Watcher => null;
+
     /// <summary>A connection was accepted. Called before its first request, on its read loop.</summary>
     void OnConnected(Connection connection)
     {

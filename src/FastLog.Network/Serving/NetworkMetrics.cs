@@ -68,8 +68,11 @@ public sealed class NetworkMetrics
     /// <summary>Whether the fetches of consumers and of followers are also measured apart, as Kafka does.</summary>
     public bool TellsFetchesApart { get; init; }
 
-    /// <summary>A timestamp; 0 while nobody listens.</summary>
-    internal long Now() => _responsesPerSend.Enabled ? _time.GetTimestamp() : 0;
+    /// <summary>The clock of the latencies.</summary>
+    internal TimeProvider Time => _time;
+
+    /// <summary>Whether anybody listens.</summary>
+    internal bool IsOn => _responsesPerSend.Enabled;
 
     /// <summary>The latency of the request's API, whose key a frame begins with.</summary>
     internal RequestLatency Of(in ReadOnlySequence<byte> frame)

@@ -20,6 +20,27 @@ public sealed class PendingResponse
     /// <summary>Where the response is written: header and body, without the size field.</summary>
     public IMessageOutput Output => _frame;
 
+    /// <summary>The request's header, which the processor notes for its <see cref="IRequestWatcher"/>.</summary>
+    public RequestHeader Header { get; set; }
+
+    /// <summary>The topic that the request is mostly about, if its handler notes one.</summary>
+    public string? Topic { get; set; }
+
+    /// <summary>The follower that the request has waited for longest; null for none.</summary>
+    public int? FollowerId { get; private set; }
+
+    /// <summary>The size of the request.</summary>
+    public long RequestBytes { get; internal set; }
+
+    /// <summary>The size of the response, once it is completed.</summary>
+    public long ResponseBytes { get; private set; }
+
+    /// <summary>Where the request has spent its time.</summary>
+    public PhaseTimes Spent => _times.Spent;
+
+    /// <summary>The total of <see cref="Spent"/>, without a copy of it.</summary>
+    public long SpentTicks => _times.Total;
+
     internal FrameOutput Frame => _frame;
 
     internal Connection? Connection { get; set; }
@@ -50,7 +71,21 @@ public sealed class PendingResponse
     /// The request is handled and waits from here on: for a disk, for records, for other threads. To be called before
     /// another thread may complete the response.
     /// </summary>
-    public void MarkWaiting() => _times.MarkWaiting();
+    /// <param name="phase">What it waits for. A later call may name something else.</param>
+    public void MarkWaiting(RequestPhase phase = RequestPhase.Coordinator) => _times.MarkWaiting(phase);
+
+    /// <inheritdoc cref="RequestTimes.EndWaiting"/>
+    public TimeSpan EndWaiting() => _times.EndWaiting();
+
+    /// <summary>For so much of its wait for the disk, a write was durable here and waited for a follower.</summary>
+    public void MarkWaitedFor(int followerId, long ms)
+    {
+        FollowerId = followerId;
+        _times.MoveToReplicas(ms);
+    }
+
+    /// <summary>The response tells the client to wait, because it is beyond a quota.</summary>
+    public void MarkThrottled(int ms) => _times.MarkThrottled(ms);
 
     /// <summary>The request is a follower's fetch, whose time may be measured apart from that of consumers.</summary>
     public void MarkFollower() => _times.IsOfFollower = true;
@@ -71,6 +106,7 @@ public sealed class PendingResponse
     /// <summary>The response is written; it leaves when all before it have left.</summary>
     public void Complete()
     {
+        ResponseBytes = _frame.MessageBytes;
         _frame.Seal();
         _times.MarkCompleted();
         Owner().Queue.Complete(this, ResponseState.Ready);
@@ -101,6 +137,7 @@ public sealed class PendingResponse
         Next = null;
         (ChargedBytes, StoredBytes) = (0, null);
         CloseReason = null;
+        (Header, Topic, FollowerId, ResponseBytes) = (default, null, null, 0);
         _times = default;
         State = ResponseState.Free;
     }

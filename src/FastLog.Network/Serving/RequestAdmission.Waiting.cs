@@ -1,3 +1,5 @@
+using FastLog.Protocol;
+
 namespace FastLog.Network;
 
 /// <content>What the read loop waits for, and who wakes it. It goes on upon another thread.</content>
@@ -30,6 +32,9 @@ public sealed partial class RequestAdmission
 
     /// <summary>Whether the read loop waits for its turn, for a disk, or for memory that others hold.</summary>
     internal bool IsWaitingForOthers => LookAtWait() is (Awaited.Turn or Awaited.Disk, _) or (Awaited.Room, false);
+
+    /// <summary>What the last <see cref="Verdict.Wait"/> was for. Only for the read loop.</summary>
+    internal RequestPhase WaitsIn { get; private set; }
 
     internal bool IsMuted => Volatile.Read(ref _mutesCount) > 0;
 
@@ -80,6 +85,13 @@ public sealed partial class RequestAdmission
     private Verdict WaitFor(Awaited awaited)
     {
         _awaited = awaited;
+        WaitsIn = awaited switch
+        {
+            Awaited.Sound when _connection.IsThrottled => RequestPhase.Quota,
+            Awaited.Sound or Awaited.Disk => RequestPhase.Disk,
+            Awaited.Room when !IsFull => RequestPhase.Memory,
+            _ => RequestPhase.Idle,
+        };
         return Verdict.Wait;
     }
 

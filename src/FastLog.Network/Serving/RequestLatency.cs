@@ -21,7 +21,6 @@ internal sealed class RequestLatency
         ],
     };
 
-    private readonly TimeProvider _time;
     private readonly double _secondsPerTick;
     private readonly Histogram<double> _local;
     private readonly Histogram<double> _remote;
@@ -30,7 +29,6 @@ internal sealed class RequestLatency
 
     public RequestLatency(Meter meter, string api, TimeProvider time, string name = "fastlog.request")
     {
-        _time = time;
         _secondsPerTick = 1.0 / time.TimestampFrequency;
         _local = Create(meter, name, api, "local");
         _remote = Create(meter, name, api, "remote");
@@ -43,8 +41,6 @@ internal sealed class RequestLatency
 
     /// <summary>Of Fetch: the same once more for followers alone, or null.</summary>
     public RequestLatency? OfFollowers { get; init; }
-
-    public long Now() => _time.GetTimestamp();
 
     /// <summary>Records the phases between the timestamps.</summary>
     /// <param name="received">The request was there.</param>

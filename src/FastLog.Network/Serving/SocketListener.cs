@@ -88,7 +88,7 @@ public sealed class SocketListener : IAsyncDisposable
     /// <summary>What was done so far.</summary>
     public NetworkCounters Counters => _context.Counters;
 
-    /// <summary>Where the times of requests and sends are noted. While it is null, no clock is read for them.</summary>
+    /// <summary>Where the times of requests and sends are noted. Null while nobody measures.</summary>
     public NetworkMetrics? Metrics
     {
         get => _context.Metrics;

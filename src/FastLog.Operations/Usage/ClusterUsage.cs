@@ -1,6 +1,4 @@
 using FastLog.Client;
-using FastLog.Protocol;
-using FastLog.Protocol.Messages;
 
 namespace FastLog.Operations.Usage;
 
@@ -15,7 +13,6 @@ public sealed record ClusterUsage(
     IReadOnlyList<UsageRow> Rows, IReadOnlyList<UnknownBroker> UnknownBrokers, bool HidesOtherUsers)
 {
     private const int SecondsMax = 60;
-    private const int AnswerSecondsMax = 3;
 
     /// <summary>Asks all brokers. For who has lately used a topic, ask by client with that topic.</summary>
     /// <exception cref="FormatException">The query makes no sense.</exception>
@@ -38,39 +35,14 @@ public sealed record ClusterUsage(
             ? await admin.ListTopicsAsync(cancellationToken).ConfigureAwait(false)
             : [await admin.DescribeTopicAsync(query.Topic, cancellationToken).ConfigureAwait(false)];
 
-        // Kafka before 4.0 does not list the brokers that are down, but they still have their replicas.
-        var ids = brokers.Select(broker => broker.NodeId)
-            .Union(topics.SelectMany(topic => topic.Partitions).SelectMany(partition => partition.Replicas));
-        var answers = await Task.WhenAll(ids.Order().Select(AskAsync)).ConfigureAwait(false);
-        var reports = answers.Select(answer => answer.Report).OfType<DescribeClusterResponse>().ToList();
-        var unknown = answers.Select(answer => answer.Unknown).OfType<UnknownBroker>().ToList();
+        var (reports, unknown) = await BrokerReports.AskAsync(
+            brokers,
+            topics,
+            (id, deadline) => admin.DescribeUsageAsync(id, 1000 * query.Seconds, query.Topic, deadline),
+            cancellationToken).ConfigureAwait(false);
         return new(
-            UsageRows.Of(query, topics, reports, [.. unknown.Select(broker => broker.BrokerId)]),
+            UsageRows.Of(query, topics, [.. reports.Values], [.. unknown.Select(broker => broker.BrokerId)]),
             unknown,
-            reports.Exists(report => report.HidesOtherUsers));
-
-        async Task<(DescribeClusterResponse? Report, UnknownBroker? Unknown)> AskAsync(int id)
-        {
-            if (!brokers.Any(broker => broker.NodeId == id && !broker.IsFenced))
-            {
-                return (null, new(id, "it is down"));
-            }
-
-            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            deadline.CancelAfter(TimeSpan.FromSeconds(AnswerSecondsMax));
-            try
-            {
-                var asking = admin.DescribeUsageAsync(id, 1000 * query.Seconds, query.Topic, deadline.Token);
-                return (await asking.ConfigureAwait(false), null);
-            }
-            catch (KafkaException e) when (e.ErrorCode != ErrorCode.SaslAuthenticationFailed)
-            {
-                return (null, new(id, e.Message.TrimEnd('.')));
-            }
-            catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-            {
-                return (null, new(id, $"it did not answer within {AnswerSecondsMax} s"));
-            }
-        }
+            reports.Values.Any(report => report.HidesOtherUsers));
     }
 }

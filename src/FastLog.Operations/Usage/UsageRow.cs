@@ -30,6 +30,9 @@ public enum UsageOrder
 
     /// <summary>The most requests.</summary>
     Requests,
+
+    /// <summary>The most errors.</summary>
+    Errors,
 }
 
 /// <summary>Which usage is asked for.</summary>
@@ -88,6 +91,10 @@ public sealed record UsageRow
     /// <summary>Of a user or a client: all requests. Of a topic, also with a user or a client: the writes and reads
     /// that carried records, once for each partition.</summary>
     public double? RequestsPerSecond { get; init; }
+
+    /// <summary>Errors, one for each partition that a request names, without those that clients deal with by
+    /// themselves. Null also where it would be 0, but a broker is too old to count errors.</summary>
+    public double? ErrorsPerSecond { get; init; }
 
     /// <summary>When it last wrote or was written; null if no broker knows of that. Brokers remember this of topics
     /// for good, of users and clients for up to an hour, and of partitions only within the rates' time.</summary>

@@ -9,6 +9,12 @@ namespace FastLog.Operations.Usage;
 /// <summary>Adds up what the brokers have counted.</summary>
 internal static class UsageRows
 {
+    /// <summary>The user as brokers name it: User:alice for alice.</summary>
+    public static string? PrincipalOf(string? user) =>
+        user is not null && KafkaPrincipal.Parse(user) is null && !user.StartsWith('(')
+            ? KafkaPrincipal.User(user).ToString()
+            : user;
+
     public static List<UsageRow> Of(
         UsageQuery query,
         IReadOnlyList<TopicMetadata> topics,
@@ -16,9 +22,7 @@ internal static class UsageRows
         HashSet<int> unknownIds)
     {
         var isOfTopics = query.By is UsageGrouping.Topic or UsageGrouping.Partition;
-        var user = query.User is { } name && KafkaPrincipal.Parse(name) is null && !name.StartsWith('(')
-            ? KafkaPrincipal.User(name).ToString()
-            : query.User;
+        var user = PrincipalOf(query.User);
         var sums = new Dictionary<Key, Sum>();
 
         // Idle topics and partitions are in no report, and have rows all the same.
@@ -52,15 +56,18 @@ internal static class UsageRows
 
         // A client may be connected to any broker.
         var areAllPartial = unknownIds.Count > 0 && (!isOfTopics || user is not null);
+        var countsErrors = reports.All(report => report.CountsErrors);
         return
         [
-            .. sums.Select(sum => sum.Value.ToRow(sum.Key, areAllPartial))
+            .. sums.Select(sum => sum.Value.ToRow(sum.Key, areAllPartial, countsErrors))
                 .OrderByDescending(row => query.Sort switch
                 {
                     UsageOrder.Bytes => (row.BytesInPerSecond ?? 0) + (row.BytesOutPerSecond ?? 0),
                     UsageOrder.Records => (row.RecordsInPerSecond ?? 0) + (row.RecordsOutPerSecond ?? 0),
+                    UsageOrder.Errors => row.ErrorsPerSecond ?? 0,
                     _ => row.RequestsPerSecond ?? 0,
                 })
+                .ThenByDescending(row => row.ErrorsPerSecond > 0)
                 .ThenByDescending(row => row.IsPartial)
                 .ThenByDescending(row => Math.Max(row.LastWrittenMs ?? 0, row.LastReadMs ?? 0))
                 .ThenByDescending(row => row.RequestsPerSecond)
@@ -80,6 +87,7 @@ internal static class UsageRows
             return !isWanted ? null : query.By switch
             {
                 UsageGrouping.Topic => count.Topic is null ? null : new Key(count.Topic),
+                UsageGrouping.Partition when (UsageKind)count.Kind == UsageKind.TopicErrors => null,
                 UsageGrouping.Partition => new Key(count.Topic, count.PartitionIndex),
                 UsageGrouping.User => new Key(User: principal),
                 _ => new Key(User: principal, ClientId: count.ClientId, Host: count.Host),
@@ -96,6 +104,7 @@ internal static class UsageRows
         private (double Bytes, double Records) _out;
         private double _replicated;
         private double _requests;
+        private double _errors;
         private long _writtenMs;
         private long _readMs;
 
@@ -118,6 +127,9 @@ internal static class UsageRows
                 case UsageKind.Replicated:
                     _replicated += bytes;
                     break;
+                case UsageKind.Errors or UsageKind.TopicErrors:
+                    _errors += count.Requests / seconds;
+                    break;
                 default:
                     break;
             }
@@ -126,7 +138,7 @@ internal static class UsageRows
         public void NoteUse(long writtenMs, long readMs) =>
             (_writtenMs, _readMs) = (Math.Max(_writtenMs, writtenMs), Math.Max(_readMs, readMs));
 
-        public UsageRow ToRow(Key key, bool isPartial)
+        public UsageRow ToRow(Key key, bool isPartial, bool countsErrors)
         {
             isPartial |= IsPartial;
             return new()
@@ -142,6 +154,7 @@ internal static class UsageRows
                 RecordsOutPerSecond = Known(_out.Records),
                 ReplicationBytesPerSecond = Known(_replicated),
                 RequestsPerSecond = Known(_requests),
+                ErrorsPerSecond = countsErrors || _errors > 0 ? Known(_errors) : null,
                 LastWrittenMs = _writtenMs > 0 ? _writtenMs : null,
                 LastReadMs = _readMs > 0 ? _readMs : null,
                 IsPartial = isPartial,

@@ -125,6 +125,16 @@ internal sealed class LeaderReplication : ILogListener, IIsrProposer
         }
     }
 
+    /// <summary>See <see cref="Partition.MarkFollowerWait"/>.</summary>
+    public long MarkWait(bool isAcksAll) => WaitsOf(isAcksAll).Mark;
+
+    /// <summary>See <see cref="Partition.MeasureFollowerWait"/>.</summary>
+    public (long Ms, int FollowerId) MeasureWait(bool isAcksAll, long mark, long agoMs)
+    {
+        var nowMs = _context.NowMs;
+        return WaitsOf(isAcksAll).Since(mark, nowMs - agoMs, nowMs);
+    }
+
     /// <summary>Begins to hear of the log.</summary>
     /// <param name="wasAlone">The partition heard of it until now, and committed all that became durable.</param>
     public void Start(bool wasAlone)
@@ -340,6 +350,8 @@ internal sealed class LeaderReplication : ILogListener, IIsrProposer
     public void OnFailed(PartitionLog log, Exception failure) => ((ILogListener)_partition).OnFailed(log, failure);
 
     public override string ToString() => _partition.ToString();
+
+    private FollowerWaits WaitsOf(bool isAcksAll) => isAcksAll ? _state.CommitWaits : _state.LeaseWaits;
 
     /// <summary>Gives the state what changes at run time.</summary>
     /// <returns>The time.</returns>

@@ -72,6 +72,18 @@ public sealed partial class Partition
         return isAcksAll ? TryWaitForHighWatermark(write, endOffset) : TryWaitForDurable(write, endOffset);
     }
 
+    /// <summary>A write begins. It takes no lock and reads no clock.</summary>
+    /// <returns>The mark for <see cref="MeasureFollowerWait"/>.</returns>
+    public long MarkFollowerWait(bool isAcksAll) => Followers?.MarkWait(isAcksAll) ?? 0;
+
+    /// <summary>For how much of a write's wait this broker's disk was ahead of a follower that counts, and which
+    /// follower that mostly was. It takes no lock.</summary>
+    /// <param name="isAcksAll">As for the mark.</param>
+    /// <param name="mark">From <see cref="MarkFollowerWait"/>.</param>
+    /// <param name="agoMs">The time since then.</param>
+    public (long Ms, int FollowerId) MeasureFollowerWait(bool isAcksAll, long mark, long agoMs) =>
+        Followers?.MeasureWait(isAcksAll, mark, agoMs) ?? (0, FollowerWaits.Nobody);
+
     /// <summary>What the first batch of a transaction needs to be appended, once its coordinator has agreed;
     /// <see cref="TransactionGuard.Opened"/> when it is open here, and nobody need be asked.</summary>
     public TransactionGuard GuardTransaction(long producerId, short producerEpoch, int baseSequence, bool movesEpoch) =>

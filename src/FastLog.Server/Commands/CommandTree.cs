@@ -53,6 +53,7 @@ internal static class CommandTree
         root.Add(TransactionCommand.Create());
         root.Add(ClusterCommand.Create());
         root.Add(TopCommand.Create());
+        root.Add(TroubleCommand.Create());
         root.Add(ApplyCommand.Create());
         root.Add(ExportCommand.Create());
         root.Add(MirrorCommand.Create());

@@ -23,6 +23,7 @@ import { Schemas, Subject } from "./views/schemas";
 import { Security } from "./views/security";
 import { Top } from "./views/top";
 import { Topic, Topics } from "./views/topics";
+import { Trouble } from "./views/trouble";
 import { Zones } from "./views/zones";
 
 type Section = { title: string; icon: string; All: ComponentType; One?: ComponentType<{ id: string }> };
@@ -38,6 +39,7 @@ const sections: Section[] = [
   },
   { title: "Schemas", icon: "M7 3C3 3 6 10 3 10c3 0 0 7 4 7M13 3c4 0 1 7 4 7-3 0 0 7-4 7", All: Schemas, One: Subject },
   { title: "Top", icon: "M4 17V3M10 17V8M16 17v-5", All: Top },
+  { title: "Trouble", icon: "M10 3l8 14H2zM10 8v4M10 14.5h.1", All: Trouble },
   { title: "Capacity", icon: "M4 16a8 8 0 1112 0M10 12l3-5", All: Capacity },
   { title: "Zones", icon: "M7 2h6v5H7zM2 13h6v5H2zM12 13h6v5h-6zM9 7l-4 6M11 7l4 6", All: Zones },
   { title: "Reassignments", icon: "M3 6h14l-3-3M17 14H3l3 3", All: Reassignments },

@@ -52,7 +52,8 @@ internal sealed record ClientList(
     {
         var table = new TextTable().Number("BROKER").Text("LISTENER").Text("ADDRESS").Text("USER").Text("CLIENT-ID")
             .Text("SOFTWARE").Text("VERSION").Number("AGE").Number("REQUESTS").Number("RECEIVED").Number("SENT")
-            .Number("REQUESTS/S").Number("RECEIVED/S").Number("SENT/S").Text("SASL").Text("TLS");
+            .Number("REQUESTS/S").Number("RECEIVED/S").Number("SENT/S").Text("SASL").Text("TLS")
+            .Number("ERRORS").Text("LAST-ERROR");
         foreach (var open in list.Connections)
         {
             table.Row(
@@ -60,7 +61,8 @@ internal sealed record ClientList(
                 open.SoftwareName, open.SoftwareVersion, Age.Show(open.AgeMs), open.RequestsCount,
                 ByteSize.Show(open.ReceivedBytes), ByteSize.Show(open.SentBytes),
                 TopOutput.Count(open.RequestsPerSecond), TopOutput.Bytes(open.ReceivedBytesPerSecond),
-                TopOutput.Bytes(open.SentBytesPerSecond), open.SaslMechanism, open.TlsVersion);
+                TopOutput.Bytes(open.SentBytesPerSecond), open.SaslMechanism, open.TlsVersion, open.ErrorsCount,
+                open.LastError);
         }
 
         table.WriteTo(writer);

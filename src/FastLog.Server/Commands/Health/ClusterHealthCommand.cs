@@ -16,8 +16,8 @@ internal static class ClusterHealthCommand
         var wait = new Option<uint?>("--wait")
         {
             Description = "Repeat the checks until all pass, for at most this long. Useful for rolling restarts. "
-                + "Warnings about Iceberg tables, groups, stored configs, backlogs, throttles and saturation are "
-                + "shown, but count as passed.",
+                + "Warnings about Iceberg tables, groups, stored configs, backlogs, throttles, saturation and refused "
+                + "writes are shown, but count as passed.",
             HelpName = "SECONDS",
         };
         var json = ClientCommand.Json();
@@ -64,5 +64,6 @@ internal static class ClusterHealthCommand
         report.Checks.All(check => check.Status == HealthStatus.Ok || (check.Status == HealthStatus.Warning
             && (check.Name is TableChecks.Name or StoredConfigsCheck.Name or SaturationCheck.Name or GroupChecks.Name
                     or LimitChecks.CapacityName or LimitChecks.ThrottleName or ClientStateCheck.Name
+                    or RefusedWritesCheck.Name
                 || BacklogCheck.FindAdvice(check.Name) is not null)));
 }

@@ -61,6 +61,7 @@ namespace FastLog.Server.Commands.Output;
 [JsonSerializable(typeof(ClusterCapacity))]
 [JsonSerializable(typeof(ClusterList))]
 [JsonSerializable(typeof(ClusterOutput.ClusterDocument))]
+[JsonSerializable(typeof(ClusterTrouble))]
 [JsonSerializable(typeof(ClusterUsage))]
 [JsonSerializable(typeof(CompatibilityResult))]
 [JsonSerializable(typeof(ConfigOutput.ConfigsDocument))]

@@ -22,7 +22,7 @@ internal static class TopCommand
         {
             Description = "Which rows come first.",
             DefaultValueFactory = _ => "bytes",
-        }.AcceptOnlyFromAmong("bytes", "records", "requests");
+        }.AcceptOnlyFromAmong("bytes", "records", "requests", "errors");
         var topic = new Option<string?>("--topic") { Description = "Count only this topic.", HelpName = "TOPIC" };
         var partition = new Option<int?>("--partition")
         {
@@ -51,12 +51,7 @@ internal static class TopCommand
         command.SetRun(async (parsed, cancellationToken) =>
         {
             var order = Enum.Parse<UsageOrder>(parsed.GetValue(sort)!, ignoreCase: true);
-            var rowsMax = parsed.GetValue(limit) switch
-            {
-                < 0 => throw new FormatException("--limit must be 0 or more"),
-                0 => int.MaxValue,
-                var count => count,
-            };
+            var rowsMax = RowsMaxOf(parsed.GetValue(limit));
             await using var admin = ClientCommand.Connect(parsed);
             if (parsed.GetValue(by) == ByKey)
             {
@@ -98,4 +93,12 @@ internal static class TopCommand
         });
         return command;
     }
+
+    /// <summary>The rows that <c>--limit</c> asks for.</summary>
+    public static int RowsMaxOf(int limit) => limit switch
+    {
+        < 0 => throw new FormatException("--limit must be 0 or more"),
+        0 => int.MaxValue,
+        _ => limit,
+    };
 }

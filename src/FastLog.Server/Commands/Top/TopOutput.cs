@@ -20,7 +20,7 @@ internal static class TopOutput
             _ => new TextTable().Text("USER").Text("CLIENT-ID").Text("ADDRESS"),
         };
         table.Number("IN/S").Number("RECORDS-IN/S").Number("OUT/S").Number("RECORDS-OUT/S").Number("REPLICATION/S")
-            .Number("REQUESTS/S");
+            .Number("REQUESTS/S").Number("ERRORS/S");
         var hasTimes = by != UsageGrouping.Partition;
         if (hasTimes)
         {
@@ -41,7 +41,8 @@ internal static class TopOutput
             [
                 .. names, Rate(row.BytesInPerSecond, Bytes), Rate(row.RecordsInPerSecond, Count),
                 Rate(row.BytesOutPerSecond, Bytes), Rate(row.RecordsOutPerSecond, Count),
-                Rate(row.ReplicationBytesPerSecond, Bytes), Rate(row.RequestsPerSecond, Count), .. times,
+                Rate(row.ReplicationBytesPerSecond, Bytes), Rate(row.RequestsPerSecond, Count),
+                Rate(row.ErrorsPerSecond, Count), .. times,
             ]);
 
             string Rate(double? rate, Func<double?, string?> show) =>
@@ -62,6 +63,7 @@ internal static class TopOutput
         usage.HidesOtherUsers && (query.By is UsageGrouping.User or UsageGrouping.Client || query.User is not null)
             ? "only your own clients are counted: seeing other users takes Describe on the cluster"
             : null,
+        usage.Rows.Any(row => row.ErrorsPerSecond > 0) ? "clients get errors; 'fastlog trouble' says which" : null,
         usage.Rows.Count > rowsMax ? $"these are {rowsMax} of {usage.Rows.Count} rows; --limit 0 shows all" : null,
     ];
 

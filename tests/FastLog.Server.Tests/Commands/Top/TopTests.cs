@@ -57,7 +57,7 @@ public sealed class TopTests
         Assert.True(unknown is { BytesInPerSecond: null, RequestsPerSecond: null, IsPartial: true });
         using var text = new StringWriter();
         TopOutput.Write([unknown], UsageGrouping.Topic, 0, text);
-        Assert.Matches(@"idle( +\?){8}\n", text.ToString());
+        Assert.Matches(@"idle( +\?){9}\n", text.ToString());
     }
 
     [Fact]

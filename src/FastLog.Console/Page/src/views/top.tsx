@@ -7,7 +7,7 @@ import { here, link, route } from "../route";
 type Figure = `${"bytesIn" | "recordsIn" | "bytesOut" | "recordsOut" | "replicationBytes" | "requests"}PerSecond`;
 type Moment = "lastWrittenMs" | "lastReadMs";
 
-type Row = Record<Figure | Moment, number | null> &
+type Row = Record<Figure | Moment | "errorsPerSecond", number | null> &
   Partial<Record<"topic" | "user" | "clientId" | "host", string>> & { partition?: number; isPartial: boolean };
 
 type Usage = { rows: Paged<Row>; unknownBrokers: { brokerId: number; reason: string }[]; hidesOtherUsers: boolean };
@@ -31,6 +31,15 @@ const ago = (title: string, name: Moment): Column<Row> => [
   "number",
 ];
 
+const errors: Column<Row> = [
+  "Errors/s",
+  ({ errorsPerSecond, isPartial, topic, user }) => {
+    if (!errorsPerSecond) return errorsPerSecond === null ? "unknown" : "0";
+    return <a href={link("trouble", { topic, user })}>{(isPartial ? "≥ " : "") + compact(errorsPerSecond)}</a>;
+  },
+  "number",
+];
+
 const figures = [
   figure("In", "bytesInPerSecond", rate),
   figure("Records in/s", "recordsInPerSecond", compact),
@@ -38,6 +47,7 @@ const figures = [
   figure("Records out/s", "recordsOutPerSecond", compact),
   figure("Replication", "replicationBytesPerSecond", rate),
   figure("Requests/s", "requestsPerSecond", compact),
+  errors,
 ];
 
 const figuresAndTimes = [...figures, ago("Last write", "lastWrittenMs"), ago("Last read", "lastReadMs")];
@@ -75,7 +85,7 @@ export function Top() {
         <Filter
           name="sort"
           label="Order"
-          options={{ "": "By bytes", Records: "By records", Requests: "By requests" }}
+          options={{ "": "By bytes", Records: "By records", Requests: "By requests", Errors: "By errors" }}
         />
         <Filter name="seconds" label="Time" options={{ "": "Last 10 seconds", 60: "Last minute" }} />
       </Heading>
