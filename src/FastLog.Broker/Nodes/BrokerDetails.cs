@@ -79,7 +79,7 @@ internal sealed class BrokerDetails(ClientService broker)
         }
     }
 
-    /// <summary>Adds what has to be waited for: the broker's capacity, usage and trouble, and the lag of groups.</summary>
+    /// <summary>Adds what has to be waited for: capacity, usage, trouble, and the lag of groups.</summary>
     public async ValueTask<DescribeClusterResponse> AddMeasuredAsync(
         DescribeClusterResponse response, DescribeClusterRequest request, RequestContext context)
     {

@@ -84,7 +84,11 @@ public sealed class RequestDispatcher : IRequestProcessor
         if (connection.IsInProcess)
         {
             // The node itself asks, so it needs no login, and has all rights and no quota.
-            connection.State = new ConnectionState(Errors, KafkaPrincipal.Anonymous) { Usage = usage, Trouble = Trouble };
+            connection.State = new ConnectionState(Errors, KafkaPrincipal.Anonymous)
+            {
+                Usage = usage,
+                Trouble = Trouble,
+            };
             connection.TryIntroduce(PeerKind.Operator);
             return;
         }

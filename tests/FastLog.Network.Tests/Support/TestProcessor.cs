@@ -21,6 +21,8 @@ internal sealed class TestProcessor : IRequestProcessor
     /// <summary>All requests may overlap, unless the test says otherwise.</summary>
     public StreamFinder FindStream { get; set; } = (in ReadOnlySequence<byte> _) => Together;
 
+    public IRequestWatcher? Watcher { get; set; }
+
     public Action<Connection> OnPass { get; set; } = _ => { };
 
     public Action<Connection> OnBegin { get; set; } = _ => { };
