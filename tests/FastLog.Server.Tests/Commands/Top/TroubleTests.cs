@@ -11,6 +11,19 @@ namespace FastLog.Server.Tests.Commands.Top;
 
 public sealed class TroubleTests
 {
+    // Nodes must be super users to start, and clients must not be, so nodes log in to their controllers.
+    private static readonly string[] OpenUnlessAclsSayOtherwise =
+    [
+        "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+        "allow.everyone.if.no.acl.found=true",
+        "super.users=User:node",
+        "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT",
+        "sasl.enabled.mechanisms=PLAIN",
+        "sasl.mechanism.controller.protocol=PLAIN",
+        "listener.name.controller.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule "
+            + "required username=node password=secret user_node=secret;",
+    ];
+
     [Fact]
     public async Task One_command_names_the_three_of_ten_producers_that_are_in_trouble_with_their_causes()
     {
@@ -18,8 +31,7 @@ public sealed class TroubleTests
         var log = new RecordingLogger();
         await using var cluster = new BrokerCluster(3, id =>
         [
-            "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-            "allow.everyone.if.no.acl.found=true",
+            .. OpenUnlessAclsSayOtherwise,
             .. id == 3 ? ["replica.fetch.min.bytes=1000000", "replica.fetch.wait.max.ms=1000"] : Array.Empty<string>(),
         ])
         { Loggers = log };
