@@ -31,7 +31,7 @@ internal static class TroubleApi
         return rows with { Missing = [.. trouble.DescribeGaps()] };
     }
 
-    /// <summary>Lists the slow requests by client, topic and cause, the slowest first.</summary>
+    /// <summary>Lists the slow requests by client, topic and cause, the slowest and most frequent first.</summary>
     public static async Task<Paged<SlowRow>> ListSlowAsync(
         Session session,
         [AsParameters] TroubleQuery query,

@@ -6,7 +6,7 @@ namespace FastLog.Operations.Usage;
 
 /// <summary>Which clients of a cluster were lately refused or slow, as far as the user may see it.</summary>
 /// <param name="Refused">The errors that reach applications. Those that lose writes come first.</param>
-/// <param name="Slow">The slow requests, the slowest first.</param>
+/// <param name="Slow">The slow requests, by time multiplied by count, so that lasting trouble comes first.</param>
 /// <param name="Routine">The errors that clients deal with by themselves, the most frequent first.</param>
 /// <param name="UnknownBrokers">The brokers that did not report.</param>
 /// <param name="OverflowedBrokerIds">The brokers that have dropped entries of the noisiest clients.</param>
@@ -53,7 +53,7 @@ public sealed record ClusterTrouble(
             select RowOf(report.Key, one);
         return new(
             [.. errors[false].OrderByDescending(row => (row.LosesWrites, row.Count, row.LastMs))],
-            [.. slow.OrderByDescending(row => row.Slowest.TotalMs)],
+            [.. slow.OrderByDescending(row => row.Count * row.Slowest.TotalMs)],
             [.. errors[true].OrderByDescending(row => (row.Count, row.LastMs))],
             unknown,
             [.. reports.Where(report => report.Value.HasDroppedTrouble).Select(report => report.Key)],
