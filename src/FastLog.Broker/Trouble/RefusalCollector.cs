@@ -30,9 +30,15 @@ internal sealed class RefusalCollector(Refusals refusals, MetadataImage image, C
     public void AddChecked(ErrorCode error, in ErrorPlace place, string? message)
     {
         var effect = IsUnanswered ? ErrorEffect.LostWrite : ErrorEffects.Of(api, error, _state.AsksAsProducer);
-        if (effect == ErrorEffect.Routine && (connection.Kind == PeerKind.Node || connection.IsInProcess))
+        if (connection.Kind == PeerKind.Node || connection.IsInProcess)
         {
-            return;
+            if (effect == ErrorEffect.Routine)
+            {
+                return;
+            }
+
+            // A broker that asks a coordinator about a producer passes the error on, and it counts there.
+            effect = api == ApiKey.Produce ? effect : ErrorEffect.Refused;
         }
 
         var name = string.IsNullOrEmpty(place.Topic) ? null : place.Topic;
