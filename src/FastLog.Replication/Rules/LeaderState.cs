@@ -10,7 +10,7 @@ namespace FastLog.Replication;
 /// what its <see cref="LeaderLease"/> goes by. A state machine without clock, lock or log;
 /// <see cref="Partitions.LeaderReplication"/> is the shell around it.
 /// </summary>
-internal sealed class LeaderState
+internal sealed partial class LeaderState
 {
     // A follower that joins is waited for only while it shows that it keeps up: it may have gone again.
     private const int JoiningLagMsMax = 1_000;
@@ -60,12 +60,6 @@ internal sealed class LeaderState
 
     /// <summary>How far writes with acks=1 are acknowledged.</summary>
     public LeaderLease Lease { get; } = new();
-
-    /// <summary>The time for which followers have held the high watermark back.</summary>
-    public FollowerWaits CommitWaits { get; } = new();
-
-    /// <summary>The time for which they have held answers to acks=1 back.</summary>
-    public FollowerWaits LeaseWaits { get; } = new();
 
     /// <summary>Whether answers to durable writes are held back; <see cref="Advance"/> is then to be called as time
     /// passes.</summary>
@@ -146,9 +140,7 @@ internal sealed class LeaderState
             Lease.Advance(_durableEnd, CopiedEnd(nowMs), IsInDoubt(nowMs), nowMs);
         }
 
-        var lastId = HighWatermark < _durableEnd ? FindLastFollower(nowMs) : FollowerWaits.Nobody;
-        CommitWaits.Note(lastId, nowMs);
-        LeaseWaits.Note(IsHolding ? lastId : FollowerWaits.Nobody, nowMs);
+        NoteWaits(nowMs);
     }
 
     /// <summary>The controller changed the partition, and this broker leads on.</summary>
@@ -398,21 +390,6 @@ internal sealed class LeaderState
     private bool IsAwaited(int id, FollowerProgress follower, long nowMs) =>
         _isr.IsInMaximal(id)
         || (nowMs - follower.CaughtUpMs <= Math.Min(_lagMsMax, JoiningLagMsMax) && IsEligible(id, follower));
-
-    // One that has just left the in-sync replicas is waited for until the controller lets the others go on.
-    private int FindLastFollower(long nowMs)
-    {
-        var (lastId, lowest) = (FollowerWaits.Nobody, _durableEnd);
-        foreach (var (id, follower) in _followers)
-        {
-            if (follower.DurableEnd < lowest && (IsAwaited(id, follower, nowMs) || Array.IndexOf(_isr.Former, id) >= 0))
-            {
-                (lastId, lowest) = (id, follower.DurableEnd);
-            }
-        }
-
-        return lastId;
-    }
 
     private bool IsTimeToGoOn(long logEndOffset, long nowMs) =>
         logEndOffset > HighWatermark

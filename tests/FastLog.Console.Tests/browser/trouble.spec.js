@@ -28,7 +28,7 @@ test("errors in Top lead to the refused client, and a throttled one is named as 
   await expect(user.rows("routine errors").filter({ hasText: "missing" })).toHaveText([/UNKNOWN_TOPIC_OR_PARTITION/]);
 
   await finish(broker.client("quota", "set", "producer_byte_rate=10000", "--user-default"));
-  await broker.produce("busy", [{ value: "x".repeat(120_000) }]);
+  await broker.produce("busy", [{ value: "x".repeat(150_000) }]);
   await user.click("Slow");
   await expect(user.rows("slow requests").filter({ hasText: "throttled" })).toHaveText([/Producebusy.*quota .*KiB/]);
   await user.inspect("trouble-slow");

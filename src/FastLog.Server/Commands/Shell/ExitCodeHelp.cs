@@ -47,6 +47,8 @@ internal sealed class ExitCodeHelp(HelpAction help) : SynchronousCommandLineActi
                     "The command finished, but something was not mirrored; see its warnings.")],
             ["top"] =>
                 [done, (CommandLine.FailedExitCode, "A broker's load is unknown, or the command failed."), usage],
+            ["trouble"] =>
+                [done, (CommandLine.FailedExitCode, "A broker's clients are unknown, or the command failed."), usage],
             ["apply"] => [done, failed, (CommandLine.UsageExitCode, "The command line or the file is invalid.")],
             ["export"] =>
                 [done, failed, usage, (CommandLine.WarningExitCode, "The file lacks what your ACLs hide from you.")],

@@ -17,7 +17,9 @@ internal static class Overview
     private static readonly (string Title, string[] Names)[] Groups =
     [
         ("Topics and records", ["topic", "produce", "consume", "group", "share", "transaction", "schema", "table"]),
-        ("Clusters", ["cluster", "top", "config", "quota", "apply", "export", "log-dirs", "mirror", "bench"]),
+        (
+            "Clusters",
+            ["cluster", "top", "trouble", "config", "quota", "apply", "export", "log-dirs", "mirror", "bench"]),
         ("A node on this machine", ["server", "doctor", "storage", "log", "debug"]),
         ("Security", ["user", "acl", "token", "tls", "history"]),
         ("This program", ["profile", "completion", "man", "script-names", "version", "help"]),
