@@ -10,7 +10,7 @@ namespace FastLog.Replication;
 /// what its <see cref="LeaderLease"/> goes by. A state machine without clock, lock or log;
 /// <see cref="Partitions.LeaderReplication"/> is the shell around it.
 /// </summary>
-internal sealed class LeaderState
+internal sealed partial class LeaderState
 {
     // A follower that joins is waited for only while it shows that it keeps up: it may have gone again.
     private const int JoiningLagMsMax = 1_000;
@@ -139,6 +139,8 @@ internal sealed class LeaderState
         {
             Lease.Advance(_durableEnd, CopiedEnd(nowMs), IsInDoubt(nowMs), nowMs);
         }
+
+        NoteWaits(nowMs);
     }
 
     /// <summary>The controller changed the partition, and this broker leads on.</summary>
