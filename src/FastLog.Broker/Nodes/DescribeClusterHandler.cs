@@ -96,10 +96,13 @@ internal sealed class DescribeClusterHandler(IBrokerView view, DescribedNodes en
 
         if (request.IncludeBuilds && context.OperationsOnCluster() != 0)
         {
-            foreach (var node in NodeVersion.AllIn(view.Image))
+            var image = view.Image;
+            foreach (var node in NodeVersion.AllIn(image))
             {
                 var entry = response.Builds.Add();
                 (entry.NodeId, entry.SoftwareVersion) = node;
+                entry.IncarnationId = image.FindBroker(node.NodeId)?.IncarnationId
+                    ?? image.Controllers.First(controller => controller.Id == node.NodeId).IncarnationId;
             }
         }
 
@@ -120,6 +123,7 @@ internal sealed class DescribeClusterHandler(IBrokerView view, DescribedNodes en
             .Concat(node.Stalls.Select(stall => (stall.NodeId, stall.Name, stall.Text)))
             .Concat(node.FindKeyProblems().Concat(node.FindConfigProblems()).Concat(BacklogCheck.Of(node))
                 .Concat(SaturationCheck.Of(node))
+                .Concat(node.FindRefusedWrites())
                 .Concat(mayDescribe ? node.FindMemoryProblems() : [])
                 .Select(check => (node.NodeId, check.Name, Text: check.Reason)));
         foreach (var one in ailments)

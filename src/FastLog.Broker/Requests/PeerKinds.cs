@@ -19,7 +19,7 @@ internal static class PeerKinds
             or ApiKey.JoinGroup or ApiKey.SyncGroup or ApiKey.Heartbeat or ApiKey.ConsumerGroupHeartbeat
             or ApiKey.ShareGroupHeartbeat or ApiKey.StreamsGroupHeartbeat
             or ApiKey.InitProducerId or ApiKey.AddPartitionsToTxn or ApiKey.AddOffsetsToTxn
-            or ApiKey.TxnOffsetCommit or ApiKey.EndTxn => PeerKind.Client,
+            or ApiKey.TxnOffsetCommit or ApiKey.EndTxn or ApiKey.ActFor => PeerKind.Client,
         _ => PeerKind.Operator,
     };
 

@@ -3,8 +3,10 @@ using FastLog.Server.Commands.Capacity;
 using FastLog.Server.Commands.Clients;
 using FastLog.Server.Commands.Demo;
 using FastLog.Server.Commands.Health;
+using FastLog.Server.Commands.Init;
 using FastLog.Server.Commands.Moves;
 using FastLog.Server.Commands.Repair;
+using FastLog.Server.Commands.Restart;
 using FastLog.Server.Commands.Restore;
 using FastLog.Server.Commands.Zones;
 
@@ -21,6 +23,7 @@ internal static class ClusterCommand
         ClusterHealthCommand.Create(),
         EventsCommand.Create(),
         SafeToStopCommand.Create(),
+        RestartCommand.Create(),
         Quorum(),
         ElectCommand.Create(),
         ReassignCommand.Create(),
@@ -39,6 +42,7 @@ internal static class ClusterCommand
         ClientsCommand.Create(),
         CapacityCommand.Create(),
         ZonesCommand.Create(),
+        InitCommand.Create(),
         DemoCommand.Create(),
         DemoNodeCommand.Create(),
     };

@@ -41,12 +41,21 @@ internal sealed class ExitCodeHelp(HelpAction help) : SynchronousCommandLineActi
                     CommandLine.WarningExitCode,
                     "Stopping the node interrupts partitions or a quorum without redundancy; waiting does not help."),
             ],
+            ["cluster", "restart"] =>
+            [
+                done,
+                (CommandLine.FailedExitCode, "The plan was refused, or the run stopped early; stderr says why."),
+                usage,
+                (CommandLine.WarningExitCode, "All nodes were restarted, but not all preferred leaders are back."),
+            ],
             ["mirror", "create" or "reverse" or "promote"] =>
                 [done, failed, usage, (
                     CommandLine.WarningExitCode,
                     "The command finished, but something was not mirrored; see its warnings.")],
             ["top"] =>
                 [done, (CommandLine.FailedExitCode, "A broker's load is unknown, or the command failed."), usage],
+            ["trouble"] =>
+                [done, (CommandLine.FailedExitCode, "A broker's clients are unknown, or the command failed."), usage],
             ["apply"] => [done, failed, (CommandLine.UsageExitCode, "The command line or the file is invalid.")],
             ["export"] =>
                 [done, failed, usage, (CommandLine.WarningExitCode, "The file lacks what your ACLs hide from you.")],
