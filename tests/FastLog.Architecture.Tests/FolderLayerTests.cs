@@ -24,7 +24,7 @@ public sealed class FolderLayerTests
     private const string Broker = "Loggers Memory < Requests Authentication Authorization Quotas Racks Trouble Usage"
         + " < Changes Forwarding < Topics Delayed FetchSessions < Configs Fetching Replicas Telemetry < Coordinators"
         + " < Schemas < Groups Shares Lag History < Producers Transactions < Streams"
-        + " < Listeners KafkaNames Mirrors Nodes < .";
+        + " < Listeners KafkaNames Mirrors Nodes Proxying < .";
 
     // The only files that may use higher layers, each with the folders that it needs.
     private static readonly Dictionary<string, string[]> Exceptions = new()

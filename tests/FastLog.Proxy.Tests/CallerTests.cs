@@ -123,6 +123,19 @@ public sealed class CallerTests(ProxyCluster cluster)
     }
 
     [Fact]
+    public async Task Trouble_names_a_refused_caller_and_the_address_of_a_failed_login()
+    {
+        var (topic, user) = (await cluster.AddTopicAsync(), await cluster.AddUserAsync());
+        await cluster.As(user).WriteValuesAsync(topic, 1);
+        await (cluster.As(user) with { Password = "wrong" }).WriteValuesAsync(topic, 1);
+
+        var rows = (await ClusterTrouble.ReadAsync(cluster.Admin, new(), default)).Refused;
+
+        Assert.Contains(rows, row => (row.User, row.ClientId, row.Topic) == ($"User:{user}", "rest-proxy", topic));
+        Assert.Contains(rows, row => row.Host == "127.0.0.1" && row.Message.Contains("REST proxy"));
+    }
+
+    [Fact]
     public async Task A_caller_needs_its_present_password_and_no_page_of_another_site_writes()
     {
         var (topic, user) = (await cluster.AddTopicAsync(), await cluster.AddUserAsync());

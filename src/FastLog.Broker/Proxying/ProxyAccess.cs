@@ -1,9 +1,12 @@
+using System.Net;
 using FastLog.Broker.Listeners;
+using FastLog.Broker.Usage;
 using FastLog.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Network.Transport;
 using FastLog.Protocol;
 using FastLog.Security;
+using FastLog.Security.Authorization;
 using FastLog.Security.Connecting;
 using FastLog.Security.Tls;
 
@@ -34,6 +37,17 @@ public sealed class ProxyAccess(ClientService broker, ListenerChannels channels)
 
     /// <summary>A producer id that nobody has had.</summary>
     public ValueTask<(ErrorCode Error, long ProducerId)> NextProducerIdAsync() => broker.ProducerIds.NextAsync();
+
+    /// <summary>Has <c>fastlog trouble</c> show a failed login, with nothing but its address.</summary>
+    public void NoteFailedLogin(IPAddress address) => broker.Trouble.Refusals.Add(
+        new(
+            new UsageClient(UsageClient.NoUser, null, ClientHost.Of(address)),
+            "Login",
+            null,
+            new(ErrorCode.SaslAuthenticationFailed.Name(), ErrorEffect.Refused)),
+        "A login at the REST proxy failed.",
+        count: 1,
+        broker.Usage.NowMs);
 
     /// <summary>How to connect to a broker: to this one within the process, and to others as a node does. Null if its
     /// address is not known.</summary>

@@ -79,6 +79,12 @@ internal sealed class ProxyApplication(ProxyAccess broker, HttpLogins logins, Ro
         }
         catch (AuthenticationException e)
         {
+            // Many clients first ask without their password, to learn how to send it.
+            if (http.Request.Headers.Authorization.Count > 0)
+            {
+                broker.NoteFailedLogin(http.Connection.RemoteIpAddress!);
+            }
+
             throw new ProxyException(ProxyError.Unauthenticated, e.Message);
         }
     }

@@ -4,7 +4,7 @@
 
 readonly password='a long password' registry=https://localhost:22014
 
-# configure N: the node's ports are 220N1 to 220N5.
+# configure N: the node's ports are 220N1 to 220N6.
 configure() {
   mkdir "node$1"
   blocks properties security.md "Connections between nodes" |
@@ -19,6 +19,7 @@ sasl.enabled.mechanisms=SCRAM-SHA-512
 authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
 schema.registry.listeners=https://localhost:220${1}4
 http.listeners=https://localhost:220${1}5
+rest.proxy.listeners=https://localhost:220${1}6
 fastlog.remote.storage.url=file://$PWD/store
 remote.log.manager.task.interval.ms=500
 log.initial.task.delay.ms=0
@@ -67,6 +68,14 @@ quietly fastlog table create avro --values schema --commit-interval-ms 1000
 expect "the console asks for a login" "*401*" https api/v1/topics
 quietly https api/v1/session --json "{\"user\": \"admin\", \"password\": \"$password\"}"
 expect "and then lists the topics" '*"name":"protobuf"*' https api/v1/topics
+
+quietly fastlog topic create web
+proxy() { curl -fsS --cacert keys/ca.pem -u "admin:$password" "https://localhost:22026/$1" "${@:2}"; }
+expect "the REST proxy registers a schema and writes" '*"offset":0*' proxy topics/web \
+  -H 'Content-Type: application/vnd.kafka.avro.v2+json' -d '{"value_schema": "\"int\"", "records": [{"value": 7}]}'
+expect "also in version 3" '*"offset":1*' proxy v3/clusters/any/topics/web/records \
+  --json '{"value": {"type": "json", "data": 8}}'
+expect "and reads" '*"value":"OA=="*' proxy 'topics/web/partitions/0/records?offset=0'
 
 login alice >alice.properties
 expect "a user without an ACL is refused" "*TOPIC_AUTHORIZATION_FAILED*" \
