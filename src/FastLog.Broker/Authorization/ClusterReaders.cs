@@ -6,7 +6,6 @@ using FastLog.Configs;
 using FastLog.Protocol;
 using FastLog.Security;
 using FastLog.Security.Authentication;
-using FastLog.Security.Authentication.Scram;
 using FastLog.Security.Authorization;
 using FastLog.Security.Tls;
 
@@ -165,11 +164,7 @@ public sealed class ClusterReaders(
         PlainUsers.Select(users => users.HashOf(name)).Prepend(ScramKeyOf(name)).OfType<byte[]>().FirstOrDefault(fits));
 
     // Only the key that a password is checked against, or a token would outlive a password that HTTP refuses.
-    private byte[]? ScramKeyOf(string name) => new[] { ScramMechanism.Sha512, ScramMechanism.Sha256 }
-        .Select(mechanism => logins.Users.Find(mechanism, name, isToken: false))
-        .Where(user => user.Identity is not null)
-        .Select(user => user.Credential.StoredKey.ToArray())
-        .FirstOrDefault();
+    private byte[]? ScramKeyOf(string name) => logins.Users.KeyOf(name);
 
     private async Task<byte[]?> DelayFailureAsync(byte[]? secret)
     {

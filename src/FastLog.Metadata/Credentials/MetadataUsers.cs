@@ -49,6 +49,12 @@ public sealed class MetadataUsers(Func<MetadataImage> image, Password? tokenSecr
     public IReadOnlyList<(sbyte Mechanism, int Iterations)> MechanismsOf(string name) =>
         [.. Newest.Of(name).Select(user => (user.Mechanism, user.Iterations))];
 
+    /// <summary>The stored key that <see cref="Check"/> holds a user's password against; null for who is not there.
+    /// </summary>
+    public byte[]? KeyOf(string name) =>
+        (Newest.FindUser(ScramMechanism.Sha512, name) ?? Newest.FindUser(ScramMechanism.Sha256, name))
+        ?.StoredKey.ToArray();
+
     /// <summary>The names of all users of SCRAM, in order.</summary>
     public IReadOnlyList<string> Names() =>
         [.. Newest.Users.Select(user => user.Key.Name).Distinct().Order(StringComparer.Ordinal)];
