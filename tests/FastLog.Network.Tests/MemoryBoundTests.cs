@@ -367,6 +367,32 @@ public sealed partial class MemoryBoundTests
         peer.Dispose();
     }
 
+    [Fact]
+    public async Task Requests_get_room_in_the_order_in_which_they_have_waited()
+    {
+        await using var host = new TestHost(Options);
+        var clients = new List<(TestPeer Peer, Connection Connection)>();
+        while (clients.Count < 3)
+        {
+            clients.Add(await host.ConnectServedAsync());
+        }
+
+        var (budget, first, second, newcomer) = (new RequestBytesBudget(bytesMax: 100), Of(0), Of(1), Of(2));
+        budget.Charge(100);
+        Assert.False(budget.TryCharge(60, first, isShort: false) || budget.TryCharge(60, second, isShort: false));
+
+        budget.Release(50);
+
+        Assert.False(budget.TryCharge(1, newcomer, isShort: false) || budget.TryCharge(60, second, isShort: false));
+        Assert.True(budget.TryCharge(60, first, isShort: false));
+        budget.Release(60);
+        Assert.False(budget.TryCharge(1, newcomer, isShort: false));
+        Assert.True(budget.TryCharge(60, second, isShort: false));
+        clients.ForEach(client => client.Peer.Dispose());
+
+        RequestAdmission Of(int index) => clients[index].Connection.Admission;
+    }
+
     /// <summary>One write fills the bound and is not answered, and five more wait. Other requests are answered.
     /// </summary>
     private static async Task<TestPeer[]> BlockWritesAsync(TestHost host, int frameBytes)

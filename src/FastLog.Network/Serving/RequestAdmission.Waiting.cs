@@ -8,6 +8,7 @@ public sealed partial class RequestAdmission
     private readonly WakeSignal _readerWake = new(continuesOnPool: true);
     private Awaited? _awaited;
     private int _mutesCount;
+    private bool _hasTurn;
 
     private enum Awaited
     {
@@ -61,6 +62,24 @@ public sealed partial class RequestAdmission
 
     /// <summary>Waits until it is worth asking again, after a <see cref="Verdict.Wait"/>.</summary>
     internal ValueTask WaitAsync() => _readerWake.WaitAsync();
+
+    /// <summary>A budget has room for the request that waits, and lets it pass those that came later.</summary>
+    internal void GiveTurn()
+    {
+        lock (_gate)
+        {
+            _hasTurn = true;
+        }
+
+        WakeReader();
+    }
+
+    /// <summary>Whether <see cref="GiveTurn"/> was called since the last time. Inside of the gate.</summary>
+    internal bool TakeTurn()
+    {
+        (var hasTurn, _hasTurn) = (_hasTurn, false);
+        return hasTurn;
+    }
 
     /// <summary>Lets the read loop ask again, whatever it waits for.</summary>
     internal void WakeReader()

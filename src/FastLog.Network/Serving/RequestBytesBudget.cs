@@ -3,9 +3,10 @@ using FastLog.Records;
 namespace FastLog.Network;
 
 /// <summary>
-/// The bytes of requests in flight over all connections, and the read loops that wait for them to become fewer.
+/// The bytes of requests in flight over all connections, and the read loops that wait for them to become fewer. They
+/// go on in the order in which they came: among thousands, one could otherwise lose the race for room again and again.
 /// </summary>
-/// <remarks>The gate is taken only at the bound. Lock order: the gate of a <see cref="RequestAdmission"/>, then this
+/// <remarks>The gate is taken only while some wait. Lock order: the gate of a <see cref="RequestAdmission"/>, then this
 /// one's. Waiters are woken outside of it.</remarks>
 /// <param name="bytesMax">The bound; less than 0 for none.</param>
 /// <param name="bytesFree">A request of so many bytes does not wait.</param>
@@ -13,78 +14,69 @@ namespace FastLog.Network;
 public sealed class RequestBytesBudget(long bytesMax, long bytesFree = -1, long headroomBytes = 0)
 {
     private readonly Lock _gate = new();
-    private readonly Queue<RequestAdmission> _waiting = new();
-    private readonly HashSet<RequestAdmission> _known = [];
+    private readonly LinkedList<Waiter> _waiting = [];
+    private readonly LinkedList<Waiter> _short = [];
+    private readonly HashSet<(RequestAdmission, bool IsShort)> _known = [];
     private long _bytes;
+    private int _waitingCount;
 
     /// <summary>The bytes in flight.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 
     public bool IsHalfFull => bytesMax >= 0 && Bytes >= bytesMax / 2;
 
-    public bool HasWaiters
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _waiting.Count > 0;
-            }
-        }
-    }
+    public bool HasWaiters => Volatile.Read(ref _waitingCount) > 0;
 
-    /// <summary>Charges the bytes; if there is no room, notes that <paramref name="waiter"/> wants to be woken.</summary>
+    /// <summary>Charges the bytes; if there is no room, or others wait for it, notes that <paramref name="waiter"/>
+    /// wants to be woken.</summary>
     public bool TryCharge(long bytes, RequestAdmission waiter, bool isShort)
     {
-        if (TryAdd(bytes, isShort))
+        var goesFirst = waiter.TakeTurn() || isShort || bytes <= bytesFree;
+        if ((goesFirst || !HasWaiters) && TryAdd(bytes, isShort))
         {
             return true;
         }
 
         lock (_gate)
         {
-            // A release after this second look finds the waiter.
-            if (TryAdd(bytes, isShort))
+            // Before the second look, so that a release after it finds the waiter.
+            Interlocked.Increment(ref _waitingCount);
+            var isCharged = (goesFirst || _waiting.Count == 0) && TryAdd(bytes, isShort);
+            if (!isCharged && _known.Add((waiter, isShort)))
             {
-                return true;
+                var line = isShort ? _short : _waiting;
+                _ = goesFirst ? line.AddFirst(new Waiter(waiter, bytes)) : line.AddLast(new Waiter(waiter, bytes));
             }
 
-            if (_known.Add(waiter))
-            {
-                _waiting.Enqueue(waiter);
-            }
-
-            return false;
+            _waitingCount = _waiting.Count + _short.Count;
+            return isCharged;
         }
     }
 
     /// <summary>Charges bytes that cannot wait: a response was written, or a client has logged in.</summary>
     public void Charge(long bytes) => Interlocked.Add(ref _bytes, bytes);
 
-    /// <summary>Takes charged bytes back, and wakes the read loops that wait for room.</summary>
+    /// <summary>Takes charged bytes back, and wakes the read loops that have room now.</summary>
     public void Release(long bytes)
     {
         var after = Interlocked.Add(ref _bytes, -bytes);
         Invariant.Check(after >= 0, "more request bytes were released than charged");
 
-        // Requests wait only at their bound, so the release that goes below it reaches them all.
-        var excess = after < bytesMax ? after - bytesMax : after - bytesMax - headroomBytes;
-        if (excess >= 0 || excess + bytes < 0)
-        {
-            return;
-        }
+        // Some of those that are woken have closed meanwhile, and leave their room unused.
+        Wake(2 * bytes);
+    }
 
-        int toWake;
-        lock (_gate)
+    /// <summary>Wakes the oldest waiters that have room, until they want about so many bytes.</summary>
+    public void Wake(long bytes = long.MaxValue)
+    {
+        for (var wokenBytes = 0L; HasWaiters && wokenBytes < bytes && TakeWaiter(wokenBytes) is { } waiter;)
         {
-            toWake = _waiting.Count;
-        }
-
-        for (; toWake > 0 && TryTakeWaiter(out RequestAdmission? waiter); toWake--)
-        {
-            waiter.WakeReader();
+            wokenBytes += waiter.Bytes;
+            waiter.Admission.GiveTurn();
         }
     }
+
+    private bool IsFull(long bytes, bool isShort) => bytesMax >= 0 && bytes - (isShort ? headroomBytes : 0) >= bytesMax;
 
     private bool TryAdd(long bytes, bool isShort)
     {
@@ -94,7 +86,7 @@ public sealed class RequestBytesBudget(long bytesMax, long bytesFree = -1, long 
             // The last request may exceed the bound, since one that is larger than what ever gets free would otherwise
             // wait for ever.
             before = Bytes;
-            if (bytesMax >= 0 && before - (isShort ? headroomBytes : 0) >= bytesMax && bytes > bytesFree)
+            if (IsFull(before, isShort) && bytes > bytesFree)
             {
                 return false;
             }
@@ -103,17 +95,22 @@ public sealed class RequestBytesBudget(long bytesMax, long bytesFree = -1, long 
         return true;
     }
 
-    private bool TryTakeWaiter([System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out RequestAdmission? waiter)
+    private Waiter? TakeWaiter(long promisedBytes)
     {
         lock (_gate)
         {
-            if (!_waiting.TryDequeue(out waiter))
+            var line = _short.Count > 0 ? _short : _waiting;
+            if (line.First?.Value is not { } first || IsFull(Bytes + promisedBytes, isShort: line == _short))
             {
-                return false;
+                return null;
             }
 
-            _known.Remove(waiter);
-            return true;
+            line.RemoveFirst();
+            _known.Remove((first.Admission, line == _short));
+            _waitingCount = _waiting.Count + _short.Count;
+            return first;
         }
     }
+
+    private readonly record struct Waiter(RequestAdmission Admission, long Bytes);
 }

@@ -364,6 +364,11 @@ public sealed class SocketListener : IAsyncDisposable
 
         // Requests and connections may have grown without a buffer that asked for room.
         _context.Total.DropFreeBlocks();
+
+        // If all that were woken have closed, no release comes that would wake the next.
+        _context.Budget.Wake();
+        _context.Writes?.Wake();
+        _context.LoginBudget.Wake();
         var shortage = new Shortage(
             OfArrivals: _context.Arrivals.HasWaiters,
             OfOtherArrivals: _context.OtherArrivals.HasWaiters,
