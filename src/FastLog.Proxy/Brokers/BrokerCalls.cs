@@ -27,8 +27,9 @@ internal sealed class BrokerCalls(ProxyAccess broker, int connectionsMax, ILogge
     /// <summary>The pause before a request is sent again.</summary>
     public static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(100);
 
-    // A reader means whichever topic has the name now, and this is the last Fetch that takes names.
-    private const short FetchVersionMax = 12;
+    // Records go to the topic of an id, and never to a new one of its name. A reader means the topic of that name.
+    private const short ProduceVersion = 13;
+    private const short FetchVersion = 12;
 
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(250);
 
@@ -67,8 +68,13 @@ internal sealed class BrokerCalls(ProxyAccess broker, int connectionsMax, ILogge
             line = await pool.TakeIdleAsync(who) ?? await OpenAsync(brokerId, end.Token);
             await line.ActForAsync(who, brokerId, end.Token);
             isSent = true;
-            var versionMax = request.ApiKey == ApiKey.Fetch ? FetchVersionMax : short.MaxValue;
-            var result = await line.Connection.RequestAsync(request, Read, end.Token, versionMax);
+            var version = request.ApiKey switch
+            {
+                ApiKey.Produce => ProduceVersion,
+                ApiKey.Fetch => FetchVersion,
+                var api => line.Connection.VersionOf(api),
+            };
+            var result = await line.Connection.RequestInAsync(version, request, Read, end.Token);
             line = pool.TryKeep(line) ? null : line;
             return new(result, ErrorCode.None, null, isSent);
         }

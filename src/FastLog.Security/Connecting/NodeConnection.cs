@@ -178,7 +178,17 @@ public sealed partial class NodeConnection : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(request);
         ArgumentNullException.ThrowIfNull(read);
-        var version = VersionOf(request.ApiKey, versionMax);
+        return await RequestInAsync(VersionOf(request.ApiKey, versionMax), request, read, cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>The same in a version that the caller knows the broker to serve, even one that clients do not send.
+    /// </summary>
+    /// <exception cref="RequestFailedException">The connection was lost, or the response makes no sense.</exception>
+    public async Task<TResult> RequestInAsync<TResponse, TResult>(
+        short version, IRequest<TResponse> request, Func<TResponse, TResult> read, CancellationToken cancellationToken)
+        where TResponse : class, IResponse, new()
+    {
         using var frame = await AnswerAsync(request, version, cancellationToken).ConfigureAwait(false);
         TResponse response = new();
         Decode(frame, response, version);
