@@ -11,6 +11,10 @@ public sealed record ClusterState(IReadOnlyList<NodeState> Nodes, int Controller
     /// <summary>The nodes that follow the metadata, but are neither voters nor brokers with this listener.</summary>
     public IReadOnlyList<int> UnlistedIds { get; init; } = [];
 
+    /// <summary>Whether the brokers hold topics that the operator may not describe, so that no node's state covers
+    /// them.</summary>
+    public bool HasHiddenTopics { get; init; }
+
     /// <summary>Why nothing is known now; null if the cluster has answered.</summary>
     public string? Problem { get; private init; }
 

@@ -9,6 +9,9 @@ public sealed record RestartRequest(RestartTemplate Template)
     /// <summary>The nodes to restart; none for all.</summary>
     public IReadOnlyList<int> NodeIds { get; init; } = [];
 
+    /// <summary>The nodes that are neither restarted nor waited for.</summary>
+    public IReadOnlyList<int> IgnoredIds { get; init; } = [];
+
     /// <summary>Brokers that have started at or after this time count as restarted; null if none does.</summary>
     public long? StartedBeforeMs { get; init; }
 
@@ -24,6 +27,9 @@ public sealed record RestartRequest(RestartTemplate Template)
 /// <param name="Cluster">The cluster before the first restart.</param>
 public sealed record RestartPlan(RestartRequest Request, ClusterState Cluster)
 {
+    private const string HiddenTopics = "The brokers hold topics that you may not describe, so their replicas cannot "
+        + "be checked. You need Describe and DescribeConfigs on all topics, including the internal ones.";
+
     /// <summary>The chosen nodes that an earlier run has restarted.</summary>
     public IReadOnlyList<NodeState> Done => [.. Chosen.Where(IsDone)];
 
@@ -33,7 +39,8 @@ public sealed record RestartPlan(RestartRequest Request, ClusterState Cluster)
     /// <summary>Why the restart must not begin.</summary>
     public IReadOnlyList<string> Refusals =>
     [
-        .. Request.NodeIds.Distinct().Where(id => Cluster.Find(id) is null).Select(id =>
+        .. Cluster.HasHiddenTopics ? [HiddenTopics] : (string[])[],
+        .. Request.NodeIds.Union(Request.IgnoredIds).Where(id => Cluster.Find(id) is null).Select(id =>
             $"There is no node {id}. The cluster has {LostQuorum.NameOf([.. Cluster.Nodes.Select(one => one.Id)])}."),
         .. Request.Template.Refusals(Pending, Cluster.Nodes),
         .. Chosen.Select(RefusalOf).OfType<string>(),
@@ -52,18 +59,21 @@ public sealed record RestartPlan(RestartRequest Request, ClusterState Cluster)
     ];
 
     private IEnumerable<NodeState> Chosen =>
-        Cluster.Nodes.Where(node => Request.NodeIds.Count == 0 || Request.NodeIds.Contains(node.Id));
+        HeededIn(Cluster).Where(node => Request.NodeIds.Count == 0 || Request.NodeIds.Contains(node.Id));
 
     // Brokers go first: once upgraded from 0.9.0, they can prove the restart of a node that is only a controller.
     internal static IEnumerable<NodeState> InOrder(IEnumerable<NodeState> nodes, int controllerId) =>
         nodes.OrderBy(node => (node.Id == controllerId, !node.IsBroker, node.Id));
 
+    internal IEnumerable<NodeState> HeededIn(ClusterState cluster) =>
+        cluster.Nodes.Where(node => !Request.IgnoredIds.Contains(node.Id));
+
     private bool IsDone(NodeState node) => node.Process.StartedMs >= Request.StartedBeforeMs;
 
     private string? RefusalOf(NodeState node) => node switch
     {
-        { IsRunning: false } => $"Node {node.Id} is down, or this machine does not reach it. Start it, or choose the "
-            + "other nodes with --node.",
+        { IsRunning: false } => $"Node {node.Id} is down, or this machine does not reach it. Start it, or go on "
+            + $"without it with --ignore-node {node.Id}.",
         _ when IsDone(node) => null,
         { Process.Version: null } => $"Node {node.Id} runs Kafka, so its restart could not be proved. Choose the other "
             + "nodes with --node.",

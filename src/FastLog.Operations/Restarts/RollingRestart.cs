@@ -32,7 +32,8 @@ public sealed class RollingRestart
     {
         _plan = plan;
         _pending = [.. plan.Pending.Select(node => node.Id)];
-        _processes = plan.Cluster.Nodes.Where(node => node.IsRunning).ToDictionary(one => one.Id, one => one.Process);
+        _processes = plan.HeededIn(plan.Cluster).Where(node => node.IsRunning)
+            .ToDictionary(one => one.Id, one => one.Process);
     }
 
     /// <summary>The node whose command has begun, and that is not back in sync yet.</summary>
@@ -156,14 +157,18 @@ public sealed class RollingRestart
             return new RestartStep.Wait($"waiting for node {_absentSince.Keys.Min()}, which does not answer");
         }
 
-        // A resumed run may find the last node of the run before it still catching up.
-        if (_plan.Done.Select(done => cluster.Find(done.Id)).FirstOrDefault(done => done?.Lag is not null) is { } slow)
+        var left = cluster.Nodes.Where(node => _pending.Contains(node.Id));
+        var next = RestartPlan.InOrder(left, cluster.ControllerId).FirstOrDefault();
+
+        // A resumed run does not know which node the run before it restarted last, and that may not be back yet.
+        // The next node itself may be behind, because a restart can be its cure.
+        var others = _plan.HeededIn(cluster).Where(node => node.Id != next?.Id);
+        if (others.FirstOrDefault(node => node is not { IsRunning: true, Lag: null }) is { } slow)
         {
-            return AwaitSync(slow.Id, slow, now);
+            return AwaitSync(slow.Id, slow, now, $" To go on without it, add --ignore-node {slow.Id}.");
         }
 
-        var left = cluster.Nodes.Where(node => _pending.Contains(node.Id));
-        switch (RestartPlan.InOrder(left, cluster.ControllerId).FirstOrDefault())
+        switch (next)
         {
             case null:
                 return new RestartStep.Finish();
@@ -178,9 +183,11 @@ public sealed class RollingRestart
         }
     }
 
-    private RestartStep AwaitSync(int id, NodeState? node, TimeSpan now) => node is { IsRunning: true }
-        ? Await($"node {id} to catch up: {node.Lag}", $"If it only needs time, raise --wait. {SeeHealth}", now)
-        : Await($"node {id} to serve", ReadLog(id), now);
+    private RestartStep AwaitSync(int id, NodeState? node, TimeSpan now, string more = "") =>
+        node is { IsRunning: true }
+            ? Await(
+                $"node {id} to catch up: {node.Lag}", $"If it only needs time, raise --wait. {SeeHealth}{more}", now)
+            : Await($"node {id} to serve", ReadLog(id) + more, now);
 
     private RestartStep Await(string what, string advice, TimeSpan now) => now - _stepBegan < Wait
         ? new RestartStep.Wait($"waiting for {what}")

@@ -2,6 +2,7 @@ using FastLog.Client;
 using FastLog.Cluster.Health;
 using FastLog.Operations.Presence;
 using FastLog.Operations.Restarts;
+using FastLog.Protocol;
 using FastLog.Server.Commands.Health;
 
 namespace FastLog.Server.Commands.Restart;
@@ -21,6 +22,49 @@ internal sealed class ClusterReader(ClientOptions options)
         var servers = Options.BootstrapServers.Split(',').Union(known);
         Options = Options with { BootstrapServers = string.Join(',', servers) };
         return state;
+    }
+
+    /// <summary>The same, and whether topics are hidden from the operator.</summary>
+    public async Task<ClusterState> ReadForPlanAsync(CancellationToken cancellationToken)
+    {
+        var state = await ReadAsync(cancellationToken).ConfigureAwait(false);
+        return state.Problem is not null ? state : await ClusterProbe.RunAsync(
+            Options,
+            async (admin, attendance, token) => state with
+            {
+                HasHiddenTopics = await HasHiddenTopicsAsync(admin, attendance, token).ConfigureAwait(false),
+            },
+            Unknown,
+            cancellationToken).ConfigureAwait(false);
+    }
+
+    // The list of topics silently leaves out those without Describe. Log directories show all of them to anyone who
+    // may describe the cluster.
+    private static async Task<bool> HasHiddenTopicsAsync(
+        AdminClient admin, Attendance attendance, CancellationToken cancellationToken)
+    {
+        var asked = attendance.Brokers.Where(broker => attendance.StatusOf(broker) == BrokerStatus.Running)
+            .Select(broker => admin.DescribeLogDirsAsync(broker.NodeId, null, cancellationToken));
+        var stored = (await Task.WhenAll(asked).ConfigureAwait(false)).SelectMany(directories => directories)
+            .SelectMany(directory => directory.Replicas).Select(replica => replica.Partition.Topic);
+        var listed = await admin.ListTopicsAsync(cancellationToken).ConfigureAwait(false);
+        foreach (var name in stored.Except(listed.Select(topic => topic.Name)))
+        {
+            try
+            {
+                await admin.DescribeTopicAsync(name, cancellationToken).ConfigureAwait(false);
+            }
+            catch (KafkaException e) when (e.ErrorCode == ErrorCode.TopicAuthorizationFailed)
+            {
+                return true;
+            }
+            catch (KafkaException e) when (e.ErrorCode == ErrorCode.UnknownTopicOrPartition)
+            {
+                // The topic has just been deleted.
+            }
+        }
+
+        return false;
     }
 
     private static ClusterState Unknown(KafkaException failure) => Unknown(Unanswered.Check("cluster", failure));

@@ -29,7 +29,7 @@ internal static class RestartCommand
         ParseResult parsed, RestartOptions options, bool isJson, CancellationToken cancellationToken)
     {
         var (request, reader) = (options.Read(parsed), new ClusterReader(ClientCommand.Options(parsed)));
-        var plan = new RestartPlan(request, await reader.ReadAsync(cancellationToken).ConfigureAwait(false));
+        var plan = new RestartPlan(request, await reader.ReadForPlanAsync(cancellationToken).ConfigureAwait(false));
         if (plan.Cluster.Problem is { } problem)
         {
             return CommandLine.Fail(ShownText.Of(problem), CommandLine.FailedExitCode);
@@ -58,14 +58,19 @@ internal static class RestartCommand
         }
 
         var run = new RestartRun(plan, reader, Console.Error);
-        var hint = $"If this run is cut off, resume it with: {options.ResumeLine(parsed, plan, run.Steps.Pending)}";
+        var hint = $"If this run is cut off, resume it with: {options.CutOffLine(parsed, plan)}";
         await Console.Error.WriteLineAsync(hint.AsMemory(), cancellationToken).ConfigureAwait(false);
         var trouble = await run.RunAsync(cancellationToken).ConfigureAwait(false);
+        if (trouble is not null && run.Steps.Pending.Count == 0)
+        {
+            trouble += " No node is left to restart, so finish with 'fastlog cluster elect --execute'.";
+        }
+
         report = report with
         {
             Restarted = run.Steps.Restarted,
             Trouble = trouble ?? await run.ElectAsync(cancellationToken).ConfigureAwait(false),
-            ResumeCommand = trouble is null ? null : options.ResumeLine(parsed, plan, run.Steps.Pending),
+            ResumeCommand = trouble is null ? null : options.ResumeLine(parsed, run.Steps.Pending),
         };
         return End(report, isJson, trouble is null ? CommandLine.WarningExitCode : CommandLine.FailedExitCode);
     }

@@ -11,9 +11,6 @@ internal sealed class RestartOptions
 {
     private const int WaitSecondsMax = 7 * 24 * 3600;
 
-    // The events hold 32 registrations, and a broker may have needed several starts.
-    private const int RecentStartsMax = 16;
-
     private readonly Option<string> _command = new("--command")
     {
         Description = "The shell command that restarts one node, with {host} and {id} for its host and node.id. "
@@ -25,6 +22,12 @@ internal sealed class RestartOptions
     private readonly Option<int[]> _nodes = new("--node")
     {
         Description = "Restart only this node; may be repeated.",
+        HelpName = "ID",
+    };
+
+    private readonly Option<int[]> _ignored = new("--ignore-node")
+    {
+        Description = "Neither restart this node nor wait for it, such as one that stays down; may be repeated.",
         HelpName = "ID",
     };
 
@@ -51,7 +54,7 @@ internal sealed class RestartOptions
 
     public Option<bool> Yes { get; } = Confirmation.Yes("Do not ask. Without a terminal, this is required.");
 
-    public IEnumerable<Option> All => [_command, _nodes, _startedBefore, _acceptOutage, _wait, DryRun, Yes];
+    public IEnumerable<Option> All => [_command, _nodes, _ignored, _startedBefore, _acceptOutage, _wait, DryRun, Yes];
 
     /// <exception cref="FormatException">An option makes no sense.</exception>
     public RestartRequest Read(ParseResult parsed) => new(new(
@@ -60,6 +63,7 @@ internal sealed class RestartOptions
             : throw new FormatException($"{_command.Name} is empty")))
     {
         NodeIds = parsed.GetValue(_nodes)!,
+        IgnoredIds = parsed.GetValue(_ignored)!,
         StartedBeforeMs = parsed.GetValue(_startedBefore) is { } time
             ? TimeText.Parse(time, _startedBefore.Name, DateTimeOffset.UtcNow, TimeZoneInfo.Local)
             : null,
@@ -69,32 +73,37 @@ internal sealed class RestartOptions
             : throw new FormatException($"{_wait.Name} must be from 1 to {WaitSecondsMax}"),
     };
 
-    /// <summary>The command line that goes on with a run; null if it would have no node to look at.</summary>
+    /// <summary>The command line that goes on after a halt; null if no node is left. It has no time, because a node
+    /// that was started by hand or after a crash has still not had the command.</summary>
     /// <param name="parsed">The command line of the run.</param>
-    /// <param name="plan">Its plan.</param>
     /// <param name="pendingIds">The nodes that it has not restarted.</param>
-    public string? ResumeLine(ParseResult parsed, RestartPlan plan, IReadOnlyList<int> pendingIds)
+    public string? ResumeLine(ParseResult parsed, IReadOnlyList<int> pendingIds) =>
+        pendingIds.Count == 0 ? null : ShellLine.Of(WordsOf(parsed, pendingIds));
+
+    /// <summary>The command line that goes on with a run of which nobody knows how far it has come.</summary>
+    public string CutOffLine(ParseResult parsed, RestartPlan plan)
     {
-        // The time leaves out only brokers, and only while their starts are among the recent events. Other finished
-        // nodes are left out by naming the rest.
-        var chosen = plan.Done.Concat(plan.Pending).ToList();
-        var finished = chosen.Where(node => node.IsBroker && !pendingIds.Contains(node.Id));
-        var kept = chosen.FindAll(node => pendingIds.Contains(node.Id));
-        kept.AddRange(finished.TakeLast(RecentStartsMax));
-        var named = kept.Count < chosen.Count || plan.Request.NodeIds.Count > 0 ? kept : [];
         var beforeMs = Math.Min(plan.Request.StartedBeforeMs ?? long.MaxValue, plan.Cluster.TimeMs + 1);
+        return ShellLine.Of([.. WordsOf(parsed, plan.Request.NodeIds), _startedBefore.Name, TimeText.Show(beforeMs)]);
+    }
+
+    private static IEnumerable<string> Repeat(Option option, IEnumerable<int> ids) =>
+        ids.Order().SelectMany(id => (string[])[option.Name, $"{id}"]);
+
+    private string[] WordsOf(ParseResult parsed, IEnumerable<int> nodeIds)
+    {
         string[] withValues =
         [
             _command.Name, _wait.Name, ProfileOption.Name, ClientCommand.BootstrapServerName,
             ClientCommand.CommandConfigName,
         ];
-        return kept.Count == 0 ? null : ShellLine.Of(
+        return
         [
             "fastlog", "cluster", "restart",
             .. withValues.SelectMany(name => parsed.Given(name) is { } value ? [name, value] : (string[])[]),
             .. new[] { _acceptOutage, Yes }.Where(flag => parsed.GetValue(flag)).Select(flag => flag.Name),
-            .. named.Select(node => node.Id).Order().SelectMany(id => (string[])[_nodes.Name, $"{id}"]),
-            _startedBefore.Name, TimeText.Show(beforeMs),
-        ]);
+            .. Repeat(_ignored, parsed.GetValue(_ignored)!),
+            .. Repeat(_nodes, nodeIds),
+        ];
     }
 }

@@ -54,7 +54,9 @@ internal sealed record RestartReport(
             writer.WriteLine();
         }
 
-        var skipped = report.Skipped.Select(id => $"Node {id} has restarted already, and is left out.");
+        var skipped = report.Skipped.Select(id =>
+            $"Node {id} has started since the given time, and is left out. If it was not your command that started it, "
+            + $"restart it afterwards with --node {id} and without --started-before.");
         foreach (var line in skipped.Concat(report.Notices))
         {
             writer.WriteLine(ShownText.Of(line));

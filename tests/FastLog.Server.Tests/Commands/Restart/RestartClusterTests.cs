@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using FastLog.Client;
 using FastLog.Operations.Restarts;
+using FastLog.Protocol;
 using FastLog.Server.Commands.Restart;
 using FastLog.Server.Tests.Advice;
 
@@ -69,6 +70,37 @@ public sealed class RestartClusterTests
     }
 
     [Fact]
+    public async Task A_topic_that_the_operator_may_not_describe_refuses_the_plan_and_is_not_named()
+    {
+        using var scratch = new ScratchDirectory();
+        await using var cluster = new OperatedCluster(
+            1,
+            "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "allow.everyone.if.no.acl.found=true");
+        await cluster.StartAsync(1);
+        await using var admin = new AdminClient(cluster.Options);
+        await admin.CreateTopicAsync(new NewTopic("secret", 1, 1));
+        await Wait.UntilAsync(() => cluster.NodeOf(1).LogDirectories[0].Find(new("secret", 0)) is not null);
+        await ReadSettledAsync(new(cluster.Options));
+        var fastlog = new Executable(scratch.Path);
+        var line = $"fastlog cluster restart -b {cluster.Servers} --command true --accept-outage --dry-run";
+        await fastlog.SucceedAsync(line);
+
+        await admin.CreateAclsAsync(
+        [
+            new(
+                AclResourceType.Topic, "secret", AclPatternType.Literal, "User:*", "*", AclOperation.Describe,
+                AclPermissionType.Deny),
+        ]);
+        await Wait.UntilAsync(async () => (await admin.ListTopicsAsync()).All(topic => topic.Name != "secret"));
+        var (exitCode, output, errors) = await fastlog.RunAsync(line);
+
+        Assert.Equal(1, exitCode);
+        Assert.Matches("refused: .* You need Describe and DescribeConfigs on all topics", output);
+        Assert.DoesNotContain("secret", output + errors);
+    }
+
+    [Fact]
     public async Task The_executable_stops_at_a_command_that_restarts_nothing_or_fails_or_hangs()
     {
         using var scratch = new ScratchDirectory();
@@ -88,7 +120,7 @@ public sealed class RestartClusterTests
         var (output, errors) = await FailAsync("--accept-outage --yes --wait 2 --json");
         using var json = JsonDocument.Parse(output);
         Assert.Contains("node 1 still runs as the same process", json.RootElement.GetProperty("trouble").GetString());
-        Assert.Matches("(?s)spoken\n.*resume with:\n  fastlog cluster restart .* --started-before 20", errors);
+        Assert.Matches("(?s)spoken\n.*resume with:\n  fastlog cluster restart [^\n]* --yes --node 1\n", errors);
 
         await File.WriteAllTextAsync(script, "exit 7");
         Assert.Contains("failed with exit code 7", (await FailAsync("--accept-outage --yes")).Errors);

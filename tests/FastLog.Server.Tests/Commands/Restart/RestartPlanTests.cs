@@ -98,28 +98,27 @@ public sealed class RestartPlanTests
 
         Assert.Equal(["Node 2 is down", "Node 3 runs Ka"], plan.Refusals.Select(text => text[..14]));
         Assert.Empty(With(plan, request => request with { NodeIds = [1] }).Refusals);
+        Assert.Empty(With(plan, request => request with { IgnoredIds = [2, 3] }).Refusals);
         Assert.Equal(
             ["There is no node 7. The cluster has nodes 1, 2 and 3."],
             With(plan, request => request with { NodeIds = [7] }).Refusals);
     }
 
     [Fact]
-    public void A_resumed_run_leaves_out_the_brokers_and_controllers_that_are_finished()
+    public void Only_a_run_that_was_cut_off_is_resumed_by_the_time()
     {
         var options = new RestartOptions();
         var command = new System.CommandLine.Command("restart") { ClientCommand.BootstrapServer() };
         options.All.ToList().ForEach(command.Add);
-        var parsed = command.Parse(["--command", "ssh {host} 'restart now'", "-y", "-b", "host1:9092"]);
+        var parsed = command.Parse(
+            ["--command", "ssh {host} 'restart now'", "-y", "-b", "host1:9092", "--ignore-node", "4"]);
         var plan = Plan(Ssh, Node(1), Node(2), Node(3) with { IsBroker = false });
         const string Start = @"fastlog cluster restart --command 'ssh {host} '\''restart now'\''' "
-            + "--bootstrap-server host1:9092 --yes";
+            + "--bootstrap-server host1:9092 --yes --ignore-node 4";
 
-        Assert.Equal($"{Start} --started-before 2027-01-15T08:00:00.001Z", options.ResumeLine(parsed, plan, [3, 1]));
-        Assert.StartsWith($"{Start} --node 1 --node 2 --started-before", options.ResumeLine(parsed, plan, [1]));
-
-        // A cluster remembers the starts of only so many brokers.
-        var large = Plan(Ssh, [.. Enumerable.Range(1, 40).Select(id => Node(id))]);
-        Assert.StartsWith($"{Start} --node 1 --node 25 --node 26 ", options.ResumeLine(parsed, large, [1]));
+        Assert.Equal($"{Start} --started-before 2027-01-15T08:00:00.001Z", options.CutOffLine(parsed, plan));
+        Assert.Equal($"{Start} --node 1 --node 3", options.ResumeLine(parsed, [3, 1]));
+        Assert.Null(options.ResumeLine(parsed, []));
 
         var later = Plan(Ssh, Node(1), Node(2) with { Process = new() { StartedMs = TimeMs + 1 } });
         var resumed = With(later, request => request with { StartedBeforeMs = TimeMs + 1 });

@@ -134,6 +134,32 @@ public sealed class RollingRestartTests
     }
 
     [Fact]
+    public void A_run_of_some_nodes_waits_until_the_others_run_and_are_in_sync()
+    {
+        Change(2, node => node with { IsRunning = false, Lag = "it is behind" });
+        Change(3, node => node with { Lag = "it is stuck" });
+        _restart = new(With(Plan(Ssh, [.. _nodes]), request => request with { NodeIds = [1, 3] }));
+
+        AssertWaits("node 2 to serve");
+        Change(2, node => node with { IsRunning = true });
+        AssertWaits("node 2 to catch up");
+        AssertHalts(Long, "add --ignore-node 2");
+        Change(2, node => node with { Lag = null });
+        Begin(3);
+    }
+
+    [Fact]
+    public void An_ignored_node_is_neither_restarted_nor_waited_for()
+    {
+        _restart = new(With(Plan(Ssh, [.. _nodes]), request => request with { IgnoredIds = [2] }));
+        Change(2, node => node with { IsRunning = false });
+
+        Restart(3);
+        Restart(1);
+        Assert.IsType<RestartStep.Finish>(Next());
+    }
+
+    [Fact]
     public void Beside_brokers_of_0_9_0_only_a_new_version_proves_the_restart_of_a_controller()
     {
         Change(2, node => node with { IsBroker = false, Process = new() { Version = "0.9.0" } });
