@@ -44,6 +44,9 @@ internal sealed record MachineEstimate(long? Machines, string? Limit, string Sum
     private const double SpaceShare = 0.8;
     private const double TenGigabits = 10e9 / 8;
 
+    // What a broker spends even without traffic would make the peak of one with much less than the others look tiny.
+    private const double BusiestShareMin = 0.5;
+
     // A quorum of fewer controllers does not outlast the loss of one.
     private const int VotersMin = 3;
 
@@ -79,6 +82,9 @@ internal sealed record MachineEstimate(long? Machines, string? Limit, string Sum
             };
         }
 
+        var rateMin = BusiestShareMin * measured.Max(broker => broker.BytesPerSecond);
+        var thin = measured.FindAll(broker => broker.BytesPerSecond < rateMin);
+        measured.RemoveAll(thin.Contains);
         if ((load.DiskBytes ?? measured.Min(broker => SpaceOf(broker, directories))) is not { } space)
         {
             return new(null, null, "There is no estimate, because the size of the brokers' disks is unknown.")
@@ -88,23 +94,26 @@ internal sealed record MachineEstimate(long? Machines, string? Limit, string Sum
         }
 
         var appended = load.BytesPerSecond * load.ReplicationFactor;
-        var disk = measured.Min(broker => PeakOf(broker, DiskKinds));
-        var cores = measured.Min(broker => PeakOf(broker, CpuKinds) / CostOfReads(broker, load));
+        var disk = Weakest(measured, broker => PeakOf(broker, DiskKinds));
+        var cores = Weakest(measured, broker => PeakOf(broker, CpuKinds) / CostOfReads(broker, load));
         ResourceNeed?[] needs =
         [
-            disk is null ? null : new("disk-speed", appended, disk.Value, RateShare),
+            disk is null ? null : new("disk-speed", appended, disk.BytesPerSecond, RateShare),
             new(DiskSpace, appended * load.RetentionMs / 1000, space, SpaceShare),
-            cores is null ? null : new("cores", appended, cores.Value, RateShare),
+            cores is null ? null : new("cores", appended, cores.BytesPerSecond, RateShare),
             new(
                 "network",
                 Math.Max(appended, load.BytesPerSecond * load.SendsCount),
                 load.NetworkBytesPerSecond ?? TenGigabits,
                 RateShare),
         ];
-        var unknown = disk is null ? "disks" : cores is null ? "cores" : null;
         return Conclude([.. needs.OfType<ResourceNeed>()], load) with
         {
-            Assumptions = [.. AssumptionsOf(load, measured, unknown)],
+            Assumptions =
+            [
+                .. AssumptionsOf(measured, thin), SourceOf(disk, "disks"), SourceOf(cores, "cores"),
+                .. AssumptionsOf(load),
+            ],
         };
     }
 
@@ -119,8 +128,18 @@ internal sealed record MachineEstimate(long? Machines, string? Limit, string Sum
                 + $"The limiting resource is {name}."
             : $"You need {least} machines, so that {purpose}. "
                 + $"The load alone would fit on {working}, and its limiting resource is {name}.";
+        if (limit.Resource == DiskSpace && working + 1 > least)
+        {
+            summary += " That is for this rate around the clock. If it is only your peak, ask again with the mean rate "
+                + "for the space, and keep the other rows from this answer.";
+        }
+
         return new(Math.Max(working + 1, least), limit.Resource, summary) { Needs = needs };
     }
+
+    private static Peak? Weakest(List<BrokerCapacity> brokers, Func<BrokerCapacity, double?> peakOf) =>
+        brokers.Select(broker => peakOf(broker) is { } rate ? new Peak(broker, rate) : null).OfType<Peak>()
+            .MinBy(peak => peak.BytesPerSecond);
 
     /// <summary>The most that some resources let a broker append. The broker's own estimate is that of its nearest
     /// limit, so no resource allows less.</summary>
@@ -148,21 +167,28 @@ internal sealed record MachineEstimate(long? Machines, string? Limit, string Sum
             ? bytes
             : null;
 
-    private static IEnumerable<string> AssumptionsOf(Workload load, List<BrokerCapacity> measured, string? unknown)
+    private static string SourceOf(Peak? peak, string resource) => peak?.Broker is { } broker
+        ? Invariant($"The peak of the {resource} is that of broker {broker.BrokerId}, from {broker.Seconds:0} s ")
+            + $"in which it appended {Resource.ShowRate(broker.BytesPerSecond!.Value)}."
+        : $"The limit of the {resource} is unknown, but they kept up while another resource was full.";
+
+    private static IEnumerable<string> AssumptionsOf(List<BrokerCapacity> measured, List<BrokerCapacity> thin)
     {
         var ids = string.Join(", ", measured.Select(one => one.BrokerId));
-        var seconds = measured.Min(one => one.Seconds);
-        var rate = Resource.ShowRate(measured.Average(one => one.BytesPerSecond!.Value));
         yield return $"Each machine is like the weakest of the measured brokers ({ids}), with only the CPU time that "
             + "other programs left to it.";
-        yield return Invariant($"The peaks are extrapolated from {seconds:0} s in which a broker appended {rate}.");
-        if (unknown is not null)
+        foreach (var broker in thin)
         {
-            yield return $"The limit of the {unknown} is unknown, but they kept up while another resource was full.";
+            yield return $"Broker {broker.BrokerId} does not count: it appended only "
+                + $"{Resource.ShowRate(broker.BytesPerSecond!.Value)}, less than half as much as the busiest.";
         }
+    }
 
+    private static IEnumerable<string> AssumptionsOf(Workload load)
+    {
         yield return $"Producers write {Resource.ShowRate(load.BytesPerSecond)} after compression, with the measured "
             + "batch sizes and TLS settings, and the partitions spread it evenly.";
+        yield return "The disk space is for writes at this rate around the clock.";
         yield return load.ReplicationFactor == 1
             ? "Each partition has one replica, so a lost machine takes its partitions offline."
             : $"Each partition has {load.ReplicationFactor} replicas, and all keep the whole retention on their disks.";
@@ -173,4 +199,6 @@ internal sealed record MachineEstimate(long? Machines, string? Limit, string Sum
         yield return "With one machine lost, half of each rate stays free for bursts and for catching up, and a fifth "
             + "of the space. Memory is not counted.";
     }
+
+    private sealed record Peak(BrokerCapacity Broker, double BytesPerSecond);
 }

@@ -47,6 +47,32 @@ public sealed class MachineEstimateTests
     }
 
     [Fact]
+    public void A_nearly_idle_broker_does_not_count_and_each_peak_names_its_broker()
+    {
+        BrokerCapacity[] brokers = [Broker(1, 0.4, 0.1), Broker(2, 0.2, 0.1, 30e6), Broker(3, 0.5, 0.5, 1e6)];
+
+        var estimate = MachineEstimate.Of(Parse("--rate 60MB/s --retention 1d --readers 2"), brokers, Directories);
+
+        Assert.Equal(5, estimate.Machines);
+        Assert.Matches(
+            @"brokers \(1, 2\).*\nBroker 3 does not count: it appended only 1.0 MB/s.*\n"
+            + @".*disks is that of broker 1, from 5 s .* 40.0 MB/s.\n.*cores is that of broker 2, .* 30.0 MB/s",
+            string.Join('\n', estimate.Assumptions));
+    }
+
+    [Theory]
+    [InlineData("7d", true)]
+    [InlineData("1d", false)]
+    public void Where_space_is_the_limit_the_answer_asks_for_the_mean_rate(string retention, bool asks)
+    {
+        var estimate = MachineEstimate.Of(
+            Parse($"--rate 60MB/s --retention {retention} --readers 2"), [Broker(1, 0.4, 0.1)], Directories);
+
+        Assert.Equal(asks, estimate.Summary.Contains("ask again with the mean rate"));
+        Assert.Contains(estimate.Assumptions, text => text.Contains("at this rate around the clock"));
+    }
+
+    [Fact]
     public void Log_directories_on_one_disk_have_its_space_once()
     {
         var estimate = MachineEstimate.Of(Parse(Small), [Broker(1, 0.4, 0.1)], [.. Directories, .. Directories]);
@@ -100,12 +126,13 @@ public sealed class MachineEstimateTests
         return options.Read(command.Parse(line))!;
     }
 
-    private static BrokerCapacity Broker(int id, double? diskLoad, double coresLoad) => new(id, "It appends.")
-    {
-        Seconds = 5,
-        BytesPerSecond = 40e6,
-        PeakBytesPerSecond = 40e6 / Math.Max(diskLoad ?? 0, coresLoad),
-        Resources = [new("disk", "vda", null, diskLoad, ""), new("cores", null, null, coresLoad, "")],
-        Topics = [new("t", 1, 40e6, 40e6, 100, null, null)],
-    };
+    private static BrokerCapacity Broker(int id, double? diskLoad, double coresLoad, double rate = 40e6) =>
+        new(id, "It appends.")
+        {
+            Seconds = 5,
+            BytesPerSecond = rate,
+            PeakBytesPerSecond = rate / Math.Max(diskLoad ?? 0, coresLoad),
+            Resources = [new("disk", "vda", null, diskLoad, ""), new("cores", null, null, coresLoad, "")],
+            Topics = [new("t", 1, rate, rate, 100, null, null)],
+        };
 }
