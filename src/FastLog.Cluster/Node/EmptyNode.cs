@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using FastLog.Metadata.Images;
+using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Raft.Log;
 using FastLog.Security.Properties;
@@ -8,13 +9,14 @@ using FastLog.Storage;
 namespace FastLog.Cluster.Node;
 
 /// <summary>
-/// Erases the log directory of a single node that has no topics, so that it can be formatted for a cluster. The Debian
-/// package starts such a node when it is installed. In doubt, a directory is kept.
+/// Erases the log directory of a single node that has no topics and no settings, so that it can be formatted for a
+/// cluster. The Debian package starts such a node when it is installed. In doubt, a directory is kept.
 /// </summary>
 internal static partial class EmptyNode
 {
     private const string LockName = ".lock";
     private const string IdentityName = "meta.properties";
+    private const string LostAndFound = "lost+found";
 
     private static readonly string[] OwnFolders = [MetadataLog.Partition.ToString(), LogDirectory.JournalGuardName];
 
@@ -27,6 +29,21 @@ internal static partial class EmptyNode
     {
         using var held = mayRun || !files.FileExists(Path.Combine(path, LockName)) ? null : Lock(path, files);
         Refuse(path, files, mayRun);
+    }
+
+    /// <summary>Refuses an unformatted directory with more in it than a new disk or an interrupted run has.</summary>
+    /// <exception cref="IOException">It has more.</exception>
+    public static void CheckUnformatted(string path, IFileSystem files)
+    {
+        var foreign = files.ListFiles(path).Where(name => !OwnFile().IsMatch(name))
+            .Except([LockName, $"{IdentityName}.tmp"])
+            .Concat(ForeignFolders(path, files));
+        if (foreign.FirstOrDefault() is { } entry)
+        {
+            throw new IOException(
+                $"{path} is not a log directory, and was left as it is because it holds other data, such as "
+                + $"{Quoted.Plain(entry)}. Move that away, or choose an empty or a new directory");
+        }
     }
 
     /// <summary>Deletes the files that a node writes. Any others stay.</summary>
@@ -72,14 +89,32 @@ internal static partial class EmptyNode
         var (values, voterIds, isComplete) = DamagedLog.Peek(path, files);
         var records = values.Select(MetadataCodec.Decode).ToList();
         var nodeIds = records.OfType<RegisterBrokerRecord>().Select(broker => broker.BrokerId).Concat(voterIds);
-        var folder = files.ListDirectories(path).Except([.. OwnFolders, "lost+found"]).FirstOrDefault();
+        var folder = ForeignFolders(path, files).FirstOrDefault();
         return records.OfType<TopicRecord>().FirstOrDefault() is { } topic
                 ? $"it has topics, such as {Quoted.Plain(topic.Name)}"
             : folder is not null ? $"it may have topics: it holds the folder {Quoted.Plain(folder)}"
             : nodeIds.Distinct().Count() > 1 ? "that cluster has other nodes"
+            : records.Select(SettingIn).OfType<string>().FirstOrDefault() is { } setting ? $"it has {setting}"
             : !isComplete && !mayRun ? "a part of its metadata log cannot be read"
             : null;
     }
+
+    private static IEnumerable<string> ForeignFolders(string path, IFileSystem files) =>
+        files.ListDirectories(path).Except([.. OwnFolders, LostAndFound]);
+
+    private static string? SettingIn(IMetadataRecord record) => record switch
+    {
+        UserScramCredentialRecord user => $"users, such as {Quoted.Plain(user.Name)}",
+        AccessControlEntryRecord => "ACLs",
+        ClientQuotaRecord => "quotas",
+        DelegationTokenRecord => "delegation tokens",
+        MirrorRecord mirror => $"mirrors, such as {Quoted.Plain(mirror.Name)}",
+
+        // A controller stores this default for all brokers by itself.
+        ConfigRecord { ResourceName: "", Name: "min.insync.replicas", IsChosen: false } => null,
+        ConfigRecord config => $"dynamic configs, such as {Quoted.Plain(config.Name)}",
+        _ => null,
+    };
 
     // The names in FILES.md of FastLog.Storage.
     [GeneratedRegex(

@@ -58,7 +58,8 @@ public sealed record StorageFormat
     public bool IgnoresFormatted { get; init; }
 
     /// <summary>Whether a directory of another cluster is formatted anew if that cluster is a single node without
-    /// topics, such as the one that the Debian package starts.</summary>
+    /// topics or settings, such as the one that the Debian package starts. An unformatted directory must then hold no
+    /// other data.</summary>
     public bool ReplacesEmpty { get; init; }
 
     /// <summary>Whether to only check, and change nothing. The node may still be running then.</summary>

@@ -103,6 +103,11 @@ public static class StorageFormatter
         {
             if (!files.DirectoryExists(path) || MetaProperties.Read(files, path) is not { } found)
             {
+                if (format.ReplacesEmpty && files.DirectoryExists(path))
+                {
+                    EmptyNode.CheckUnformatted(path, files);
+                }
+
                 empty.Add(path);
                 continue;
             }

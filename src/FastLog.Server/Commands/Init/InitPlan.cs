@@ -217,7 +217,7 @@ internal sealed class InitPlan
         foreach (var node in Nodes)
         {
             Files[PathOf(node, "ca.pem")] = Cluster.Trusted();
-            Files[PathOf(node, "install.sh")] = InstallScripts.ForCertificates(node, files);
+            Files[PathOf(node, "install.sh")] = InstallScripts.ForCertificates(Cluster, node, files);
         }
     }
 

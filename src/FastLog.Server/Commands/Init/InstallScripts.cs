@@ -40,12 +40,16 @@ internal static class InstallScripts
           exec systemctl start --no-block fastlog
         fi
 
-        # These fail if a new or a present log directory has topics, before anything is stopped or changed.
-        # A present one belongs to this cluster if an earlier run was interrupted.
+        # These fail if a new or a present log directory has topics, settings or other data, before anything is stopped
+        # or changed. A present one belongs to this cluster if an earlier run was interrupted, and its path may be
+        # relative to where the service runs.
         fastlog storage format @format.args --config server.properties --dry-run >/dev/null
-        fastlog storage info --config {ConfigDirectory}/server.properties | grep -qF {cluster.ClusterId} ||
-          fastlog storage format --cluster-id {cluster.ClusterId} --config {ConfigDirectory}/server.properties \
-            --no-initial-controllers --replace-empty --dry-run >/dev/null
+        (
+          cd {ServiceDirectory}
+          fastlog storage info --config {ConfigDirectory}/server.properties | grep -qF {cluster.ClusterId} ||
+            fastlog storage format --cluster-id {cluster.ClusterId} --config {ConfigDirectory}/server.properties \
+              --no-initial-controllers --replace-empty --dry-run >/dev/null
+        )
         systemctl stop fastlog
         {AllowDisks(cluster)}
         # The service's user formats the directories, and cannot read this folder.
@@ -68,32 +72,43 @@ internal static class InstallScripts
         """;
 
     /// <summary>The script that gives a running node new certificates.</summary>
+    /// <param name="cluster">The cluster.</param>
     /// <param name="node">The node.</param>
     /// <param name="files">The files, in an order in which the node trusts its own certificate after each.</param>
-    public static string ForCertificates(PlannedNode node, IReadOnlyList<string> files) => $"""
+    public static string ForCertificates(PlannedCluster cluster, PlannedNode node, IReadOnlyList<string> files) => $"""
         #!/bin/sh
         # Gives node {node.Id} new certificates, which it uses without a restart. Run it as root on {node.Host}.
         {Start}
 
-        if [ ! -f {ConfigDirectory}/node.pem ]; then
-          echo '{node.Host} is not a node yet: install its first folder before this one.' >&2
+        if ! grep -qF '{HeadingOf(cluster, node)}' {ConfigDirectory}/server.properties; then
+          echo 'This machine is not node {node.Id} of {cluster.Name}, so nothing was changed.' >&2
+          echo 'The first folder of that node puts this line into {ConfigDirectory}/server.properties:' >&2
+          echo '{HeadingOf(cluster, node)}' >&2
           exit 1
         fi
-        {string.Join('\n', files.Select(file => $"put {file}"))}
+        for file in {string.Join(' ', files)}; do
+          if [ -f "{ConfigDirectory}/$file" ] && ! cmp -s "$file" "{ConfigDirectory}/$file"; then
+            cp -p "{ConfigDirectory}/$file" "{ConfigDirectory}/$file.previous"
+          fi
+          put "$file"
+        done
         echo 'Node {node.Id} on {node.Host} has the new {string.Join(" and ", files)}.'
 
         """;
 
     private static string AllowDisks(PlannedCluster cluster)
     {
-        var paths = string.Join(
-            ' ', cluster.LogDirs.Where(path => !$"{path}/".StartsWith(ServiceDirectory, StringComparison.Ordinal)));
-        return paths.Length == 0 ? "" : $"""
+        var paths = string.Join(' ', cluster.LogDirs);
+
+        // A dash lets the service start without the path: purging the package deletes these, and keeps the drop-in.
+        var writable = cluster.LogDirs.Select(
+            path => $"{path}/".StartsWith(ServiceDirectory, StringComparison.Ordinal) ? $"-{path}" : path);
+        return $"""
 
             # The service may write only where it is allowed to, and must wait until these disks are mounted.
             (umask 022 && mkdir -p {paths} {DropIns} &&
               printf '[Unit]\nRequiresMountsFor=%s\n[Service]\nReadWritePaths=%s\n' \
-                '{paths}' '{paths}' >{DropIns}/log-dirs.conf)
+                '{paths}' '{string.Join(' ', writable)}' >{DropIns}/log-dirs.conf)
             chown fastlog:fastlog {paths}
             chmod 0750 {paths}
             systemctl daemon-reload

@@ -60,7 +60,7 @@ internal static class FormatCommand
         var replaceEmpty = new Option<bool>("--replace-empty")
         {
             Description = "Format the directories of a stopped single node of another cluster anew, if it has no "
-                + "topics. Its users, ACLs and configs are lost.",
+                + "topics, users, ACLs, quotas or dynamic configs. Refuse a directory that holds other data.",
         };
         var dryRun = new Option<bool>("--dry-run") { Description = "Show what would be formatted without doing it." };
         var command = new Command("format", "Format the log directories of a node for a cluster.")

@@ -34,7 +34,7 @@ internal sealed class InitHosts : IAsyncDisposable
             ("ssh", """cd "$ROOT/$2" && HOST=$2 sh -c "$3" """),
             ("sudo", """exec "$@" """),
             ("runuser", """shift 3; exec "$@" """),
-            ("chown", ""),
+            ("chown", """echo "$*" >>"$ROOT/$HOST/chown.log" """),
             ("systemctl", """echo "$*" >>"$ROOT/$HOST/systemctl.log" """),
         ];
         foreach (var (name, text) in programs)
@@ -65,6 +65,7 @@ internal sealed class InitHosts : IAsyncDisposable
     public void InstallPackage(string host)
     {
         Directory.CreateDirectory(PathOf($"{host}/etc/fastlog"));
+        Directory.CreateDirectory(PathOf($"{host}/var/lib/fastlog"));
         File.WriteAllText(
             ConfigOf(host),
             $"listeners=PLAINTEXT://{host}:0\nhttp.listeners=\nlog.dirs={PathOf($"{host}/var/lib/fastlog/data")}\n");

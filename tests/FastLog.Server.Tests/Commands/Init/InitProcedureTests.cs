@@ -58,14 +58,21 @@ public sealed class InitProcedureTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(First)]
-    [InlineData($"{First} --log-dirs /srv/a")]
-    public async Task A_host_with_topics_keeps_its_records_its_configuration_and_its_running_service(string arguments)
+    [InlineData(First, false)]
+    [InlineData($"{First} --log-dirs /srv/a", false)]
+    [InlineData($"{First} --log-dirs /srv/a", true)]
+    public async Task A_host_with_topics_keeps_its_records_its_configuration_and_its_running_service(
+        string arguments, bool hasRelativePath)
     {
         _hosts.InstallPackage(First);
         var node = await _hosts.StartAsync(First);
         await using var admin = new AdminClient(new ClientOptions { BootstrapServers = node.BootstrapServers });
         await admin.CreateTopicAsync(new NewTopic("greetings", 1, 1));
+        if (hasRelativePath)
+        {
+            await File.WriteAllTextAsync(_hosts.ConfigOf(First), "log.dirs=data\n");
+        }
+
         var config = await File.ReadAllTextAsync(_hosts.ConfigOf(First));
 
         var (exitCode, output) = await _hosts.PasteAsync(await InitAsync(arguments), "scp");
@@ -96,6 +103,55 @@ public sealed class InitProcedureTests : IAsyncDisposable
             File.ReadLines(_hosts.PathOf($"{First}/etc/systemd/system/fastlog.service.d/log-dirs.conf")));
         Assert.True(File.Exists(_hosts.PathOf($"{First}/srv/b/meta.properties")));
         Assert.False(Directory.Exists(_hosts.PathOf($"{First}/fastlog-node-1")));
+    }
+
+    [Fact]
+    public async Task A_disk_under_the_directory_of_the_service_is_given_to_it_and_waited_for()
+    {
+        _hosts.InstallPackage(First);
+        var disk = _hosts.PathOf($"{First}/var/lib/fastlog/disk1");
+        Directory.CreateDirectory(Path.Combine(disk, "lost+found"));
+
+        await _hosts.FollowAsync(await InitAsync($"{First} --log-dirs /var/lib/fastlog/disk1"), "scp");
+
+        Assert.Contains($"fastlog:fastlog {disk}", File.ReadLines(_hosts.PathOf($"{First}/chown.log")));
+        Assert.Equal(
+            ["[Unit]", $"RequiresMountsFor={disk}", "[Service]", $"ReadWritePaths=-{disk}"],
+            File.ReadLines(_hosts.PathOf($"{First}/etc/systemd/system/fastlog.service.d/log-dirs.conf")));
+    }
+
+    [Fact]
+    public async Task A_directory_with_other_data_is_refused_before_anything_is_stopped_or_taken_over()
+    {
+        _hosts.InstallPackage(First);
+        Directory.CreateDirectory(_hosts.PathOf($"{First}/srv/a/www"));
+
+        var (exitCode, output) = await _hosts.PasteAsync(await InitAsync($"{First} --log-dirs /srv/a"), "scp");
+
+        Assert.Equal(1, exitCode);
+        Assert.Contains("it holds other data, such as www", output);
+        Assert.Empty(Directory.GetFiles(_hosts.PathOf(First), "*.log"));
+    }
+
+    [Fact]
+    public async Task New_certificates_go_only_to_their_own_node_which_keeps_the_previous_ones()
+    {
+        Array.ForEach(Three, _hosts.InstallPackage);
+        await _hosts.FollowAsync(await InitAsync(string.Join(' ', Three)), "scp -rp prod/fastlog-node-1 ");
+        var key = _hosts.PathOf($"{First}/etc/fastlog/node.pem");
+        var old = await File.ReadAllTextAsync(key);
+        var renewal = await InitAsync("--renew");
+
+        var (exitCode, output) = await _hosts.PasteAsync(
+            renewal.Replace(Three[1], First), "scp -rp prod/2-renew/fastlog-node-2 ");
+        Assert.Equal(1, exitCode);
+        Assert.Contains("This machine is not node 2 of prod", output);
+        Assert.Equal(old, await File.ReadAllTextAsync(key));
+
+        await _hosts.FollowAsync(renewal, "scp -rp prod/2-renew/fastlog-node-1 ");
+        await _hosts.FollowAsync(renewal, "scp -rp prod/2-renew/fastlog-node-1 ");
+        Assert.NotEqual(old, await File.ReadAllTextAsync(key));
+        Assert.Equal(old, await File.ReadAllTextAsync($"{key}.previous"));
     }
 
     [Fact]

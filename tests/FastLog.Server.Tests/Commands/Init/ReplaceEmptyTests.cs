@@ -7,7 +7,7 @@ using FastLog.Storage;
 
 namespace FastLog.Server.Tests.Commands.Init;
 
-/// <summary><c>storage format --replace-empty</c> erases nothing but a stopped single node without topics.</summary>
+/// <summary><c>storage format --replace-empty</c> erases nothing but a stopped single node that nobody used.</summary>
 public sealed class ReplaceEmptyTests : IDisposable
 {
     private readonly ScratchDirectory _scratch = new(isInMemory: true);
@@ -58,6 +58,60 @@ public sealed class ReplaceEmptyTests : IDisposable
         AssertKept(expected);
     }
 
+    [Theory]
+    [InlineData("acl add --allow-principal alice --operation Describe --cluster --execute", "it has ACLs")]
+    [InlineData("quota set producer_byte_rate=1000000 --user alice", "it has quotas")]
+    [InlineData("config set log.retention.ms=3600000 --brokers", "it has dynamic configs, such as log.retention.ms")]
+    [InlineData("config set min.insync.replicas=2 --brokers", "it has dynamic configs, such as min.insync.replicas")]
+    public async Task A_node_with_settings_but_no_topic_is_kept(string line, string expected)
+    {
+        await using (var node = await StartAsync(
+            "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "super.users=User:ANONYMOUS"))
+        {
+            await new Executable(_scratch.Path).SucceedAsync($"fastlog {line} -b {node.BootstrapServers}");
+        }
+
+        AssertKept(expected);
+    }
+
+    [Fact]
+    public async Task A_node_with_a_user_is_refused_while_it_still_runs()
+    {
+        await using (var node = await StartAsync())
+        {
+            await using var admin = new AdminClient(new ClientOptions { BootstrapServers = node.BootstrapServers });
+            await admin.SetPasswordAsync("alice", "a long password", ["SCRAM-SHA-512"]);
+            Assert.Contains("it has users", Assert.Throws<IOException>(() => Format(Data, isDryRun: true)).Message);
+        }
+
+        AssertKept("it has users, such as alice");
+    }
+
+    [Theory]
+    [InlineData("notes.txt", "notes.txt")]
+    [InlineData("www/index.html", "www")]
+    public void An_unformatted_directory_with_other_data_is_refused_only_with_the_option(string file, string entry)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(Data, file))!);
+        File.WriteAllText(Path.Combine(Data, file), "mine");
+
+        AssertKept($"it holds other data, such as {entry}");
+        Assert.Single(StorageFormatter.Format(
+            new() { Config = ConfigOf(Data), ClusterId = "new" }, new PosixFileSystem(), TimeProvider.System));
+    }
+
+    [Fact]
+    public void A_new_disk_is_formatted_even_after_an_interrupted_run()
+    {
+        Directory.CreateDirectory(Path.Combine(Data, "lost+found"));
+        Format(Data);
+        Directory.CreateDirectory(Path.Combine(Data, "__cluster_metadata-0"));
+        File.Move(Path.Combine(Data, "meta.properties"), Path.Combine(Data, "meta.properties.tmp"));
+
+        Assert.Single(Format(Data));
+    }
+
     [Fact]
     public void A_controller_of_a_larger_cluster_is_kept()
     {
@@ -99,7 +153,8 @@ public sealed class ReplaceEmptyTests : IDisposable
         Assert.Equal(before, Files());
     }
 
-    private Task<NodeHost> StartAsync() => NodeHost.StartAsync(Data, [ScratchDirectory.SmallJournal]);
+    private Task<NodeHost> StartAsync(params string[] properties) =>
+        NodeHost.StartAsync(Data, [ScratchDirectory.SmallJournal, .. properties]);
 
     private Dictionary<string, string> Files() =>
         Directory.GetFiles(_scratch.Path, "*", SearchOption.AllDirectories)
