@@ -84,7 +84,7 @@ check_upgrade() {
   echo '# changed by hand' >>$config
   local older
   older=$(broker_pid)
-  follow upgrade.md "Upgrade and rollback"
+  follow upgrade.md "Upgrade and rollback" 2
   expect "the upgrade replaced the running broker" active has_new_broker "$older"
   expect "records outlast the upgrade" "$(seq 1000)" fastlog consume orders
   expect "offsets outlast it" '*"currentOffset": 400*' fastlog group describe billing --json
