@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using FastLog.Client;
 using FastLog.Operations.Restarts;
-using FastLog.Protocol;
+using FastLog.Security.Authorization;
 using FastLog.Server.Commands.Restart;
 using FastLog.Server.Tests.Advice;
 
