@@ -10,6 +10,9 @@ public sealed class RequestPhaseTests : IRequestWatcher
 
     private readonly ManualClock _time = new();
     private readonly ConcurrentQueue<(Connection Connection, PhaseTimes Spent)> _finished = new();
+    private readonly WatchedClock _seen;
+
+    public RequestPhaseTests() => _seen = new(_time);
 
     [Fact]
     public async Task A_request_that_waits_for_the_memory_of_another_connection_says_so()
@@ -22,8 +25,9 @@ public sealed class RequestPhaseTests : IRequestWatcher
         host.Processor.OnRequest = TestProcessor.Echo;
         var (peer, connection) = await host.ConnectServedAsync();
         using var waiter = peer;
+        host.Processor.OnPass = of => _seen.EndsPass(of == connection && of.Admission.IsWaitingForOthers);
         await waiter.SendFrameAsync(new byte[6_000]);
-        await Until.True(() => connection.Admission.IsWaitingForOthers, "the second request waits");
+        await Until.True(() => _seen.HasBegunWait, "the second request waits");
 
         _time.Advance(Delay);
         host.Processor.TakeHeld().Complete();
@@ -32,15 +36,21 @@ public sealed class RequestPhaseTests : IRequestWatcher
     }
 
     [Fact]
-    public async Task A_request_that_arrives_slowly_blames_the_socket_but_the_silence_before_it_does_not_count()
+    public async Task A_request_that_arrives_slowly_blames_the_socket_but_not_for_the_silence_or_the_work_before()
     {
         await using var host = Start(new());
         var (peer, connection) = await host.ConnectServedAsync();
         using var client = peer;
         var frame = TestPeer.Frame(new byte[100]);
         _time.Advance(2 * Delay);
+        host.Processor.OnPass = _ =>
+        {
+            _time.Advance(2 * Delay);
+            _seen.EndsPass(true);
+        };
         await client.SendAsync(frame.AsMemory(0, 50));
-        await Until.True(() => host.Processor.Passes > 0, "the first half is read");
+        await Until.True(() => _seen.HasBegunWait, "the first half is read");
+        host.Processor.OnPass = _ => { };
 
         _time.Advance(Delay);
         await client.SendAsync(frame.AsMemory(50));
@@ -99,7 +109,7 @@ public sealed class RequestPhaseTests : IRequestWatcher
 
     private TestHost Start(NetworkOptions options)
     {
-        var host = new TestHost(options, _time);
+        var host = new TestHost(options, _seen);
         host.Processor.Watcher = this;
         return host;
     }
@@ -109,5 +119,40 @@ public sealed class RequestPhaseTests : IRequestWatcher
         await Until.True(() => _finished.Any(one => one.Connection == connection), "the request is over");
         var spent = _finished.Single(one => one.Connection == connection).Spent;
         Assert.Equal((phase, Delay), (spent.Longest, _time.GetElapsedTime(0, spent.Total)));
+    }
+
+    /// <summary>Tells when a read loop has noted the start of its wait, which it does only after its pass.</summary>
+    private sealed class WatchedClock(ManualClock clock) : TimeProvider
+    {
+        private volatile Thread? _loop;
+        private volatile bool _hasBegunWait;
+
+        public bool HasBegunWait => _hasBegunWait;
+
+        public override long TimestampFrequency => clock.TimestampFrequency;
+
+        public void EndsPass(bool willWait)
+        {
+            if (willWait)
+            {
+                _loop = Thread.CurrentThread;
+            }
+        }
+
+        public override long GetTimestamp()
+        {
+            var now = clock.GetTimestamp();
+            if (_loop == Thread.CurrentThread)
+            {
+                _hasBegunWait = true;
+            }
+
+            return now;
+        }
+
+        public override DateTimeOffset GetUtcNow() => clock.GetUtcNow();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            clock.CreateTimer(callback, state, dueTime, period);
     }
 }

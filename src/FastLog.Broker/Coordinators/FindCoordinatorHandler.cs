@@ -26,6 +26,11 @@ internal sealed class FindCoordinatorHandler(
     internal override async ValueTask<FindCoordinatorResponse> HandleAsync(
         RequestContext context, FindCoordinatorRequest request)
     {
+        if (request.KeyType == GroupKey)
+        {
+            context.NoteConsumer();
+        }
+
         var response = new FindCoordinatorResponse();
         if (context.Version < 4)
         {

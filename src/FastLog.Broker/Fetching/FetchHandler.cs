@@ -65,6 +65,7 @@ public sealed class FetchHandler : RequestHandler
 
     internal override void Handle(in RequestContext context, ref MessageReader body)
     {
+        context.NoteConsumer();
         var request = context.State.Fetch;
         request.Decode(ref body, context.Version);
         var hasState = context.Version >= ReplicaStateVersionMin;

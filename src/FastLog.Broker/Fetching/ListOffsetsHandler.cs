@@ -20,11 +20,14 @@ internal sealed class ListOffsetsHandler(ReplicaRegistry replicas, Func<Rivals> 
     private const short LeaderEpochVersionMin = 4;
     private const short NotAvailableVersionMin = 5;
 
+    protected override RequestPhase WaitsIn => RequestPhase.Disk;
+
     protected override bool IsOfNode(ListOffsetsRequest request) => request.ReplicaId >= 0;
 
     internal override async ValueTask<ListOffsetsResponse> HandleAsync(
         RequestContext context, ListOffsetsRequest request)
     {
+        context.NoteConsumer();
         var response = new ListOffsetsResponse();
         List<Task> searches = [];
         var askedTwice = DuplicatesOf(request);

@@ -33,6 +33,9 @@ internal sealed class DescribeClusterHandler(IBrokerView view, DescribedNodes en
     /// <summary>Answers the calls for <c>_schemas</c>; null on a controller's listener.</summary>
     public SchemaTopic? Schemas { get; init; }
 
+    // It waits only where it was asked to, as for a measurement.
+    protected override RequestPhase WaitsIn => RequestPhase.Idle;
+
     protected override bool IsOfNode(DescribeClusterRequest request) =>
         !request.Pulse.IsEmpty || request.SchemaTopicId != Guid.Empty;
 
@@ -110,20 +113,21 @@ internal sealed class DescribeClusterHandler(IBrokerView view, DescribedNodes en
 
         if (request.IncludeAilments && Node is not null)
         {
-            AddAilments(response, Node, mayDescribe: context.OperationsOnCluster() != 0);
+            AddAilments(response, request, Node, mayDescribe: context.OperationsOnCluster() != 0);
         }
 
         return Details?.AddMeasuredAsync(response, request, context) ?? ValueTask.FromResult(response);
     }
 
     // What fills the memory has the names of users and groups, so it is only for those who may describe the cluster.
-    private static void AddAilments(DescribeClusterResponse response, ClusterNode node, bool mayDescribe)
+    private static void AddAilments(
+        DescribeClusterResponse response, DescribeClusterRequest request, ClusterNode node, bool mayDescribe)
     {
         var ailments = node.Ailments.Select(ailment => (ailment.NodeId, ailment.Name, ailment.Text))
             .Concat(node.Stalls.Select(stall => (stall.NodeId, stall.Name, stall.Text)))
             .Concat(node.FindKeyProblems().Concat(node.FindConfigProblems()).Concat(BacklogCheck.Of(node))
                 .Concat(SaturationCheck.Of(node))
-                .Concat(node.FindRefusedWrites())
+                .Concat(request.IncludeRefusedWrites ? node.FindRefusedWrites() : [])
                 .Concat(mayDescribe ? node.FindMemoryProblems() : [])
                 .Select(check => (node.NodeId, check.Name, Text: check.Reason)));
         foreach (var one in ailments)

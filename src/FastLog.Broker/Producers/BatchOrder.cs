@@ -62,8 +62,11 @@ internal sealed class BatchOrder(TimerWheel clock, Func<Rivals> rivals)
             if (error == ErrorCode.None)
             {
                 batch.Refused.Remove(batch.Topic, batch.Index, batch.Header, batch.Number);
+                return;
             }
-            else if (RefusedBatches.IsPassing(error) || RefusedBatches.IsTooLarge(error))
+
+            batch.Refused.NoteGap(error, clock.ElapsedMs());
+            if (RefusedBatches.IsPassing(error) || RefusedBatches.IsTooLarge(error))
             {
                 batch.Refused.Add(batch.Topic, batch.Index, batch.Header, error, clock.ElapsedMs(), batch.Number);
             }

@@ -24,12 +24,19 @@ public sealed class RefusedBatches(LimitWarnings? warnings = null)
 
     private readonly Dictionary<Key, Refusal> _refusals = [];
     private volatile bool _isEmpty = true;
+    private volatile bool _explainsGap;
     private long _expireAtMs;
+    private long _gapAtMs;
 
     public Lock Lock { get; } = new();
 
     /// <summary>Whether nothing is noted, as is usual. It needs no lock.</summary>
     public bool IsEmpty => _isEmpty;
+
+    /// <summary>Whether the last OUT_OF_ORDER_SEQUENCE_NUMBER came soon after a batch that was refused for good, or as
+    /// too large. Producers expect that error for what was in flight then, and send it again. It needs no lock.
+    /// </summary>
+    public bool ExplainsGap => _explainsGap;
 
     /// <summary>Whether a producer sends a batch again as it is after an error.</summary>
     public static bool IsPassing(ErrorCode error) => error.IsRetriable() && error != ErrorCode.CorruptMessage;
@@ -37,6 +44,20 @@ public sealed class RefusedBatches(LimitWarnings? warnings = null)
     /// <summary>Whether a producer may send a batch again in parts, which keep its sequence numbers.</summary>
     public static bool IsTooLarge(ErrorCode error) =>
         error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge;
+
+    /// <summary>Notes a batch's error for <see cref="ExplainsGap"/>. A passing one explains nothing, since the batches
+    /// behind it get that same error.</summary>
+    public void NoteGap(ErrorCode error, long nowMs)
+    {
+        if (error == ErrorCode.OutOfOrderSequenceNumber)
+        {
+            _explainsGap = _explainsGap && nowMs - _gapAtMs < InFlightMsMax;
+        }
+        else if (!IsPassing(error))
+        {
+            (_explainsGap, _gapAtMs) = (true, nowMs);
+        }
+    }
 
     /// <summary>Notes a batch that was refused for a passing reason, or as too large.</summary>
     public void Add(

@@ -13,6 +13,8 @@ namespace FastLog.Broker.Replicas;
 internal sealed class AlterReplicaLogDirsHandler(ClusterNode node)
     : RequestHandler<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>
 {
+    protected override RequestPhase WaitsIn => RequestPhase.Disk;
+
     internal override async ValueTask<AlterReplicaLogDirsResponse> HandleAsync(
         RequestContext context, AlterReplicaLogDirsRequest request)
     {

@@ -18,6 +18,8 @@ internal sealed class DescribeLogDirsHandler(ClusterNode node)
 {
     private readonly DirectoryMeasuring _measuring = new(node);
 
+    protected override RequestPhase WaitsIn => RequestPhase.Disk;
+
     internal override async ValueTask<DescribeLogDirsResponse> HandleAsync(
         RequestContext context, DescribeLogDirsRequest request)
     {

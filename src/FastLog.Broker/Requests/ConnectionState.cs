@@ -53,9 +53,12 @@ public sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princip
     /// <summary>The last right that the client lacked; any thread may replace it.</summary>
     internal Denial? LastDenial { get; set; }
 
-    /// <summary>Whether its last request for metadata allowed topics to be created. Producers always do, admin clients
-    /// never, and of the common consumers only Java's.</summary>
+    /// <summary>Whether its last request for metadata looked like a producer's. That is a guess: many consumers and
+    /// tools allow topics to be created too.</summary>
     internal bool AsksAsProducer { get; set; }
+
+    /// <summary>Whether it has ever fetched, or asked for offsets or for a group's coordinator.</summary>
+    internal bool HasConsumed { get; set; }
 
     /// <summary>Bounds what clients pile up; null where nothing does. All connections share it.</summary>
     public StateBudget? Budget { get; init; }

@@ -90,6 +90,9 @@ public readonly struct RequestContext(Connection connection, RequestHeader heade
         return this with { HasNoQuota = true };
     }
 
+    /// <summary>Notes that the client asks what consumers ask: see <see cref="ConnectionState.HasConsumed"/>.</summary>
+    internal void NoteConsumer() => (Connection?.State as ConnectionState)?.HasConsumed = true;
+
     /// <summary>Encodes the response in the request's version and hands it to the connection.</summary>
     public void Respond(IResponse message) => Respond(message, Version);
 

@@ -50,6 +50,9 @@ internal abstract class RequestHandler<TRequest, TResponse> : RequestHandler, IM
     /// <summary>Whether another handler does what is asked, and asks whether the sender may.</summary>
     protected virtual bool IsDoneElsewhere => false;
 
+    /// <summary>What is to blame for the time of a request that is not answered at once.</summary>
+    protected virtual RequestPhase WaitsIn => RequestPhase.Coordinator;
+
     /// <summary>Whether the sender says that he is a node of the cluster. If he may be one, no quota holds for
     /// him.</summary>
     protected virtual bool IsOfNode(TRequest request) => false;
@@ -69,8 +72,7 @@ internal abstract class RequestHandler<TRequest, TResponse> : RequestHandler, IM
         }
         else
         {
-            // DescribeCluster waits only where it was asked to, as for a measurement.
-            asker.Response.MarkWaiting(ApiKey == ApiKey.DescribeCluster ? RequestPhase.Idle : RequestPhase.Coordinator);
+            asker.Response.MarkWaiting(WaitsIn);
             _ = AnswerLaterAsync(asker, handling);
         }
     }

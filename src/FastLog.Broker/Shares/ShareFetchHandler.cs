@@ -24,6 +24,7 @@ internal sealed class ShareFetchHandler(ShareService shares, LeaderHints hints, 
 
     internal override void Handle(in RequestContext context, ref MessageReader body)
     {
+        context.NoteConsumer();
         var request = new ShareFetchRequest();
         request.Decode(ref body, context.Version);
         if (WhyInvalid(request) is { } reason)
@@ -57,7 +58,6 @@ internal sealed class ShareFetchHandler(ShareService shares, LeaderHints hints, 
         else
         {
             session.PrefersCommitted = request.PrefersCommitted;
-            context.Response.MarkWaiting(RequestPhase.Idle);
             _ = AnswerAsync(context, request, session, partitions);
         }
     }
@@ -118,6 +118,7 @@ internal sealed class ShareFetchHandler(ShareService shares, LeaderHints hints, 
             var waitMsMax = request.MaxWaitMs;
             foreach (var (entry, stored) in acknowledged)
             {
+                context.Response.MarkWaiting(RequestPhase.Coordinator);
                 if (await stored.ConfigureAwait(false) is not ErrorCode.None and var error)
                 {
                     (entry.AcknowledgeErrorCode, entry.AcknowledgeErrorMessage) = (error, error.Message());
@@ -125,6 +126,7 @@ internal sealed class ShareFetchHandler(ShareService shares, LeaderHints hints, 
                 }
             }
 
+            context.Response.MarkWaiting(RequestPhase.Idle);
             var bytesMax = Math.Max(1, context.Quotas?.FetchBytesMax(context, fetchBytesMax) ?? fetchBytesMax);
             bytesMax = Math.Min(request.MaxBytes, bytesMax);
             var budget = new FetchBudget(request.MaxRecords, bytesMax, request.ShareAcquireMode == RecordLimit)

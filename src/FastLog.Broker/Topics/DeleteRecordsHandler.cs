@@ -20,6 +20,8 @@ internal sealed class DeleteRecordsHandler(ReplicaRegistry replicas, TimerWheel 
 {
     private const long HighWatermark = -1;
 
+    protected override RequestPhase WaitsIn => RequestPhase.Disk;
+
     internal override async ValueTask<DeleteRecordsResponse> HandleAsync(
         RequestContext context, DeleteRecordsRequest request)
     {

@@ -2,6 +2,7 @@ using FastLog.Broker.Authorization;
 using FastLog.Broker.Requests;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
+using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Replication;
@@ -18,6 +19,9 @@ internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
 {
     public const string OutOfDateReason =
         "this broker's metadata is out of date, so the client must ask another broker";
+
+    // Earlier versions have no flag, and always allow topics to be created.
+    private const short CreationFlagVersionMin = 4;
 
     // Clients of earlier versions do not know LISTENER_NOT_FOUND.
     private const short ListenerErrorVersionMin = 6;
@@ -38,7 +42,11 @@ internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
             return Refuse(request.Topics);
         }
 
-        (context.Connection.State as ConnectionState)?.AsksAsProducer = request.AllowAutoTopicCreation;
+        if (context.Connection.State is ConnectionState state)
+        {
+            state.AsksAsProducer = request.AllowAutoTopicCreation && MayBeProducer(context, state);
+        }
+
         var created = await CreateMissingAsync(context, request).ConfigureAwait(false);
         if (request.Topics is { } wanted)
         {
@@ -91,6 +99,12 @@ internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
 
         return response;
     }
+
+    // Java's consumer asks for metadata before anything else, so at first only its default client id gives it away.
+    private static bool MayBeProducer(in RequestContext context, ConnectionState state) =>
+        context.Version >= CreationFlagVersionMin && context.Connection.Kind != PeerKind.Operator && !state.HasConsumed
+        && !(state.SoftwareName == "apache-kafka-java"
+            && state.ClientId?.StartsWith("consumer-", StringComparison.Ordinal) == true);
 
     private static void AddFormerIds(MetadataResponse response, MetadataImage image)
     {
@@ -158,8 +172,7 @@ internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
     private async ValueTask<IReadOnlyDictionary<string, ErrorCode>> CreateMissingAsync(
         RequestContext context, MetadataRequest request)
     {
-        // Versions before 4 have no flag: they always allowed it.
-        var allowed = request.AllowAutoTopicCreation || context.Version < 4;
+        var allowed = request.AllowAutoTopicCreation || context.Version < CreationFlagVersionMin;
         if (!allowed || request.Topics is null)
         {
             return TopicCreation.Nothing;

@@ -16,6 +16,8 @@ internal sealed class WriteTxnMarkersHandler(MarkerWriter markers)
 {
     public override RequestStream? Stream => RequestStreams.Nodes;
 
+    protected override RequestPhase WaitsIn => RequestPhase.Disk;
+
     internal override async ValueTask<WriteTxnMarkersResponse> HandleAsync(
         RequestContext context, WriteTxnMarkersRequest request)
     {

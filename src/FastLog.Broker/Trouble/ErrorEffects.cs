@@ -1,3 +1,4 @@
+using FastLog.Broker.Requests;
 using FastLog.Protocol;
 
 namespace FastLog.Broker.Trouble;
@@ -7,18 +8,22 @@ internal static class ErrorEffects
 {
     /// <param name="api">The request.</param>
     /// <param name="error">Its error.</param>
-    /// <param name="asksAsProducer">Whether the connection asks for metadata as producers do.</param>
-    public static ErrorEffect Of(ApiKey api, ErrorCode error, bool asksAsProducer) => api switch
+    /// <param name="state">What the connection has done before.</param>
+    public static ErrorEffect Of(ApiKey api, ErrorCode error, ConnectionState state) => api switch
     {
         // It counts as retriable, but the same bytes fail again.
         ApiKey.Produce when error == ErrorCode.CorruptMessage => ErrorEffect.LostWrite,
+
+        // It is fatal to librdkafka. BatchOrder has replaced it where the producer only has to send again.
+        ApiKey.Produce when error == ErrorCode.OutOfOrderSequenceNumber && !state.Refused.ExplainsGap =>
+            ErrorEffect.LostWrite,
         _ when error.IsRetriable() || IsPartOfProtocol(error) => ErrorEffect.Routine,
         ApiKey.ApiVersions => ErrorEffect.Routine,
         ApiKey.Produce or ApiKey.InitProducerId or ApiKey.AddPartitionsToTxn or ApiKey.AddOffsetsToTxn
             or ApiKey.TxnOffsetCommit or ApiKey.EndTxn => ErrorEffect.LostWrite,
 
         // A producer that may not describe its topic fails its records without ever sending them.
-        ApiKey.Metadata when asksAsProducer => ErrorEffect.LostWrite,
+        ApiKey.Metadata when state.AsksAsProducer => ErrorEffect.LostWrite,
         _ => ErrorEffect.Refused,
     };
 

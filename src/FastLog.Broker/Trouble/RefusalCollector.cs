@@ -1,7 +1,9 @@
+using FastLog.Broker.Authorization;
 using FastLog.Broker.Requests;
 using FastLog.Metadata.Images;
 using FastLog.Network;
 using FastLog.Protocol;
+using FastLog.Security.Authorization;
 
 namespace FastLog.Broker.Trouble;
 
@@ -29,7 +31,7 @@ internal sealed class RefusalCollector(Refusals refusals, MetadataImage image, C
     /// <summary>The same with a message that is known to hold nothing that the client has sent.</summary>
     public void AddChecked(ErrorCode error, in ErrorPlace place, string? message)
     {
-        var effect = IsUnanswered ? ErrorEffect.LostWrite : ErrorEffects.Of(api, error, _state.AsksAsProducer);
+        var effect = IsUnanswered ? ErrorEffect.LostWrite : ErrorEffects.Of(api, error, _state);
         if (connection.Kind == PeerKind.Node || connection.IsInProcess)
         {
             if (effect == ErrorEffect.Routine)
@@ -63,11 +65,26 @@ internal sealed class RefusalCollector(Refusals refusals, MetadataImage image, C
         if (_count > 0)
         {
             var (error, effect, topic) = _run;
-            var message = _state.LastDenial?.Explain(api, error) ?? _message ?? error.Message();
+            var message = FindDenial(error, topic)?.Explain(api, error) ?? _message ?? error.Message();
             message += IsUnanswered ? " The producer uses acks=0, so it was not told." : "";
             refusals.Add(
                 new(_state.Usage!.Client, api.ToString(), topic, new(error.Name(), effect)), message, _count, NowMs);
             _count = 0;
         }
+    }
+
+    // The right to create a missing topic is checked by the controller, which may be another node. And one request for
+    // metadata may lack that right for one topic, and Describe for the next.
+    private Denial? FindDenial(ErrorCode error, string? topic)
+    {
+        if (api != ApiKey.Metadata || error != ErrorCode.TopicAuthorizationFailed || topic is null)
+        {
+            return _state.LastDenial;
+        }
+
+        var requester = new Requester(_state.Principal, _state.AddressOf(connection));
+        var allowed = _state.Access?.Authorizer.OperationsOf(requester, AclResourceType.Topic, topic) ?? ~0;
+        var lacked = AclOperations.Has(allowed, AclOperation.Describe) ? AclOperation.Create : AclOperation.Describe;
+        return new(api, new(AclResourceType.Topic, lacked), topic);
     }
 }

@@ -22,10 +22,10 @@ internal sealed class Refusals(ILogger logger)
     private const int WarnsMs = 300_000;
     private const int MinuteMs = 60_000;
 
-    // The thousands of routine errors of a failover must not displace the others.
-    private readonly TroubleTable<Refusal, string> _final = new(EntriesMax, row => row.Count);
+    // Neither the thousands of routine errors of a failover nor a flood of failed logins may keep out a lost write.
+    private readonly TroubleTable<Refusal, string> _lost = new(EntriesMax, row => row.Count);
+    private readonly TroubleTable<Refusal, string> _refused = new(EntriesMax, row => row.Count);
     private readonly TroubleTable<Refusal, string> _routine = new(EntriesMax, row => row.Count);
-    private readonly Lock _logging = new();
     private (long Minute, int Count) _lines;
     private long _lostWritesCount;
 
@@ -33,18 +33,23 @@ internal sealed class Refusals(ILogger logger)
     public long LostWritesCount => Volatile.Read(ref _lostWritesCount);
 
     /// <inheritdoc cref="TroubleTable{TCause, TSample}.DroppedMs"/>
-    public long DroppedMs => Math.Max(_final.DroppedMs, _routine.DroppedMs);
+    public long DroppedMs => Math.Max(_lost.DroppedMs, Math.Max(_refused.DroppedMs, _routine.DroppedMs));
 
     public void Add(TroubleKey<Refusal> key, string message, long count, long nowMs)
     {
         // The name of an unknown topic may have any length.
         (key, message) = (key with { Topic = Shorten(key.Topic) }, Shorten(message)!);
-        var table = key.Cause.Effect == ErrorEffect.Routine ? _routine : _final;
-        var isFirstLately = table.Add(key, message, rank: 0, count, nowMs);
+        var table = key.Cause.Effect switch
+        {
+            ErrorEffect.LostWrite => _lost,
+            ErrorEffect.Routine => _routine,
+            _ => _refused,
+        };
+        table.Add(key, message, rank: 0, count, nowMs);
         if (key.Cause.Effect == ErrorEffect.LostWrite)
         {
             Interlocked.Add(ref _lostWritesCount, count);
-            if (isFirstLately && MayLog(nowMs))
+            if (_lost.TryMarkLogged(key, nowMs, MayLog))
             {
                 Log(key.Client, key, message);
             }
@@ -52,13 +57,13 @@ internal sealed class Refusals(ILogger logger)
     }
 
     public IEnumerable<TroubleRow<Refusal, string>> Since(long startMs) =>
-        _final.Since(startMs).Concat(_routine.Since(startMs));
+        _lost.Since(startMs).Concat(_refused.Since(startMs)).Concat(_routine.Since(startMs));
 
     /// <summary>Warns of lost writes. It names no client or topic, since its readers may not be allowed to see them.
     /// </summary>
     public IReadOnlyList<HealthCheck> Check(int nodeId, long nowMs)
     {
-        var lost = _final.Since(nowMs - WarnsMs).FindAll(row => row.Key.Cause.Effect == ErrorEffect.LostWrite);
+        var lost = _lost.Since(nowMs - WarnsMs);
         var clientsCount = lost.DistinctBy(row => row.Key.Client).Count();
         List<string> errors = [.. lost.Select(row => row.Key.Cause.Error).Distinct().Order(StringComparer.Ordinal)];
         var problem = $"broker {nodeId} has refused writes of {clientsCount} client{(clientsCount == 1 ? "" : "s")} "
@@ -68,13 +73,11 @@ internal sealed class Refusals(ILogger logger)
 
     private static string? Shorten(string? text) => text?[..Math.Min(text.Length, TextLengthMax)];
 
+    // It runs under the lock of the table of lost writes.
     private bool MayLog(long nowMs)
     {
-        lock (_logging)
-        {
-            _lines = nowMs / MinuteMs > _lines.Minute ? (nowMs / MinuteMs, 1) : (_lines.Minute, _lines.Count + 1);
-            return _lines.Count <= LinesPerMinuteMax;
-        }
+        _lines = nowMs / MinuteMs > _lines.Minute ? (nowMs / MinuteMs, 1) : (_lines.Minute, _lines.Count + 1);
+        return _lines.Count <= LinesPerMinuteMax;
     }
 
     private void Log(UsageClient client, in TroubleKey<Refusal> key, string message) => logger.LogWarning(

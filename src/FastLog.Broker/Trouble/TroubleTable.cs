@@ -16,12 +16,15 @@ internal readonly record struct TroubleRow<TCause, TSample>(
 /// <remarks>
 /// A full table drops a quarter of its entries. For the rest, the users take turns, within a user its addresses, and
 /// within an address its client ids. So whoever makes up ever new client ids or topics displaces only their own.
+/// That takes long, and threads of disks wait for the lock, so it is done at most once a second. In between, a full
+/// table takes no new keys.
 /// </remarks>
 /// <param name="entriesMax">The bound.</param>
 /// <param name="worthOf">Of the entries of one client, those with the highest worth stay.</param>
 internal sealed class TroubleTable<TCause, TSample>(int entriesMax, Func<TroubleRow<TCause, TSample>, long> worthOf)
 {
     private const int SlotMs = 300_000;
+    private const int RoomPeriodMs = 1_000;
 
     // An hour touches 13 slots.
     private const int SlotsCount = (TroubleWatch.KeptMs / SlotMs) + 1;
@@ -29,6 +32,7 @@ internal sealed class TroubleTable<TCause, TSample>(int entriesMax, Func<Trouble
     private readonly Lock _gate = new();
     private readonly Dictionary<TroubleKey<TCause>, Entry> _entries = [];
     private long _droppedMs = long.MinValue;
+    private long _nextRoomMs = long.MinValue;
 
     /// <summary>The last time of the newest entry that was dropped for lack of room.</summary>
     public long DroppedMs => Volatile.Read(ref _droppedMs);
@@ -40,8 +44,7 @@ internal sealed class TroubleTable<TCause, TSample>(int entriesMax, Func<Trouble
     /// <param name="rank">The rank of the sample.</param>
     /// <param name="count">How often it happened.</param>
     /// <param name="nowMs">The time.</param>
-    /// <returns>Whether it is the key's first in this slot of five minutes.</returns>
-    public bool Add(in TroubleKey<TCause> key, in TSample sample, long rank, long count, long nowMs)
+    public void Add(in TroubleKey<TCause> key, in TSample sample, long rank, long count, long nowMs)
     {
         lock (_gate)
         {
@@ -49,6 +52,12 @@ internal sealed class TroubleTable<TCause, TSample>(int entriesMax, Func<Trouble
             {
                 if (_entries.Count >= entriesMax)
                 {
+                    if (nowMs < _nextRoomMs)
+                    {
+                        NoteDropped(nowMs);
+                        return;
+                    }
+
                     MakeRoom(nowMs);
                 }
 
@@ -60,7 +69,25 @@ internal sealed class TroubleTable<TCause, TSample>(int entriesMax, Func<Trouble
                 (entry.Sample, entry.Rank, entry.SampledMs) = (sample, rank, nowMs);
             }
 
-            return entry.Add(count, nowMs) == count;
+            entry.Add(count, nowMs);
+        }
+    }
+
+    /// <summary>Whether the caller is to log a key now, which is so at most once in five minutes.</summary>
+    /// <param name="key">What was counted.</param>
+    /// <param name="nowMs">The time.</param>
+    /// <param name="mayLog">Is asked under the table's lock, with the time. A key that it refuses stays due.</param>
+    public bool TryMarkLogged(in TroubleKey<TCause> key, long nowMs, Func<long, bool> mayLog)
+    {
+        lock (_gate)
+        {
+            if (!_entries.TryGetValue(key, out var entry) || nowMs - entry.LoggedMs < SlotMs || !mayLog(nowMs))
+            {
+                return false;
+            }
+
+            entry.LoggedMs = nowMs;
+            return true;
         }
     }
 
@@ -93,6 +120,7 @@ internal sealed class TroubleTable<TCause, TSample>(int entriesMax, Func<Trouble
 
     private void MakeRoom(long nowMs)
     {
+        _nextRoomMs = nowMs + RoomPeriodMs;
         var startMs = nowMs - TroubleWatch.KeptMs;
         foreach (var (key, _) in _entries.Where(one => one.Value.LastMs < startMs).ToList())
         {
@@ -104,9 +132,11 @@ internal sealed class TroubleTable<TCause, TSample>(int entriesMax, Func<Trouble
         foreach (var row in rows.Skip(entriesMax / 4 * 3))
         {
             _entries.Remove(row.Key);
-            Volatile.Write(ref _droppedMs, Math.Max(_droppedMs, row.LastMs));
+            NoteDropped(row.LastMs);
         }
     }
+
+    private void NoteDropped(long lastMs) => Volatile.Write(ref _droppedMs, Math.Max(_droppedMs, lastMs));
 
     private sealed class Entry
     {
@@ -120,8 +150,9 @@ internal sealed class TroubleTable<TCause, TSample>(int entriesMax, Func<Trouble
 
         public long LastMs { get; private set; }
 
-        /// <returns>The count of the present slot.</returns>
-        public long Add(long count, long nowMs)
+        public long? LoggedMs { get; set; }
+
+        public void Add(long count, long nowMs)
         {
             // Threads read the clock before they get the lock.
             nowMs = Math.Max(nowMs, LastMs);
@@ -132,7 +163,7 @@ internal sealed class TroubleTable<TCause, TSample>(int entriesMax, Func<Trouble
             }
 
             LastMs = nowMs;
-            return _counts[(int)(now % SlotsCount)] += count;
+            _counts[(int)(now % SlotsCount)] += count;
         }
 
         public long Since(long startMs)

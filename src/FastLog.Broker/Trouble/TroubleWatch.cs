@@ -42,11 +42,15 @@ internal sealed partial class TroubleWatch(
         }
     }
 
-    /// <summary>Notes a request that closes its connection instead of getting an answer.</summary>
+    /// <summary>Notes a request that closes its connection instead of getting an answer. Only the read loop calls it.
+    /// </summary>
     public void OnClosing(Connection connection, ApiKey api, ErrorCode error, string reason, ErrorPlace place = default)
     {
         if (connection.HasProved)
         {
+            // It may be the first request after the login, and too large to be counted.
+            var state = (ConnectionState)connection.State!;
+            state.Usage!.Identify(state);
             var collector = Collect(connection, api, isSent: true);
             collector.AddChecked(error, place, $"The connection was closed: {reason}.");
             collector.End();

@@ -33,19 +33,22 @@ internal sealed class ConnectionUsage(UsageService service, Connection connectio
         _requestsCount++;
 
         // Nobody gets a meter without having logged in.
-        if (!connection.HasProved)
+        if (connection.HasProved)
         {
-            return;
+            Identify(state);
+            service.Meters.CountRequest(_recent.LastMs, Client);
         }
+    }
 
+    /// <summary>Brings <see cref="Client"/> up to date. Only the read loop calls it, after the login.</summary>
+    public void Identify(ConnectionState state)
+    {
         if (_client is null || !ReferenceEquals(_principal, state.Principal) || _clientId != state.ClientId)
         {
             (_principal, _clientId) = (state.Principal, state.ClientId);
             var user = connection.IsInProcess ? UsageClient.BrokerUser : _principal.ToString();
             _client = new(user, _clientId, state.AddressOf(connection));
         }
-
-        service.Meters.CountRequest(_recent.LastMs, _client);
     }
 
     /// <summary>Reads the clock, once for all partitions of a request, or of an answer that has waited.</summary>

@@ -7,7 +7,8 @@ namespace FastLog.Client;
 /// <param name="NodeId">The node.</param>
 /// <param name="Kind">For programs: <c>node-silent</c>, <c>node-unreachable</c>, <c>disk-slow</c> or
 /// <c>disk-full</c>. The kind of a queue ends in <c>-stuck</c>, as in <c>disk-stuck</c>. A broker that cannot
-/// check OAuth tokens reports <c>signing-keys</c>.</param>
+/// check OAuth tokens reports <c>signing-keys</c>, and one that has lately refused writes <c>refused-writes</c>.
+/// </param>
 /// <param name="Text">For people.</param>
 public sealed record NodeAilment(int NodeId, string Kind, string Text);
 
@@ -26,7 +27,7 @@ public sealed partial class AdminClient
             AdminErrors.OfNamedBroker,
             async () =>
             {
-                var request = new DescribeClusterRequest { IncludeAilments = true };
+                var request = new DescribeClusterRequest { IncludeAilments = true, IncludeRefusedWrites = true };
                 var response = await AskBrokerAsync(brokerId, request, cancellationToken).ConfigureAwait(false);
                 ThrowOnError(response.ErrorCode, "cluster", response.ErrorMessage);
                 return [.. response.Ailments.Select(told => new NodeAilment(told.NodeId, told.Kind, told.Text))];

@@ -35,6 +35,7 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
     // What the next request has waited so far, and what it waits for since the last pass.
     private PhaseTimes _waited;
     private RequestPhase _waitsIn = RequestPhase.Idle;
+    private long _waitStarted;
 
     public long BytesReceived => reader.BytesReceived;
 
@@ -58,6 +59,9 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
             if (reader.BytesReceived - _turnStartBytes > FairShareBytes)
             {
                 _turnStartBytes = reader.BytesReceived;
+
+                // The bytes are here, so a wait for a thread is not the client's doing.
+                WaitIn(RequestPhase.Handling);
                 await _yield;
             }
 
@@ -68,9 +72,10 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
 
             ReadOnlySequence<byte> buffer = result.Buffer;
             Verdict end = RunPass(ref buffer);
-            _waitsIn = end == Verdict.Wait ? _admission.WaitsIn
+            var next = end == Verdict.Wait ? _admission.WaitsIn
                 : buffer.IsEmpty ? RequestPhase.Idle
                 : RequestPhase.Socket;
+            WaitIn(next);
             if (end == Verdict.Wait)
             {
                 reader.AdvanceTo(buffer.Start);
@@ -126,8 +131,21 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
         _time = _metrics?.Time ?? (connection.Watcher is null ? null : context.Time);
         if (_time?.GetTimestamp() is { } now)
         {
-            _waited.Add(_waitsIn, now - _passStarted);
+            _waited.Add(_waitsIn, now - _waitStarted);
             _passStarted = now;
+        }
+
+        // The pass works for the requests that have arrived, which is no wait of the next one.
+        _waitsIn = RequestPhase.Idle;
+    }
+
+    /// <summary>From now until the next pass, the next request waits in this phase.</summary>
+    private void WaitIn(RequestPhase phase)
+    {
+        if (phase != _waitsIn && _time?.GetTimestamp() is { } now)
+        {
+            _waited.Add(_waitsIn, now - _waitStarted);
+            (_waitsIn, _waitStarted) = (phase, now);
         }
     }
 

@@ -109,8 +109,10 @@ public sealed record ClusterTrouble(
         RequestPhase.Memory => $"It waited for memory on broker {brokerId} (queued.max.request.bytes).",
         RequestPhase.Quota => "The client was throttled, because it exceeds its quota.",
         RequestPhase.Handling => $"Broker {brokerId} was busy with it, or short of CPU.",
-        RequestPhase.Disk when slow.Subject.Api == nameof(ApiKey.Fetch) =>
+        RequestPhase.Disk when slow.Subject.Api is nameof(ApiKey.Fetch) or nameof(ApiKey.ListOffsets) =>
             $"It waited for the disk of broker {brokerId}, or for the object store.",
+        RequestPhase.Disk when slow.Subject.Api is nameof(ApiKey.DeleteRecords) or nameof(ApiKey.WriteTxnMarkers) =>
+            $"It waited for the disk of broker {brokerId}, or for a follower.",
         RequestPhase.Disk => $"It waited for the disk of broker {brokerId}.",
         RequestPhase.Replicas => $"It waited for the follower on broker {slow.FollowerId} to copy the records.",
         RequestPhase.Coordinator => "It waited for a coordinator, the controller or the schema registry.",

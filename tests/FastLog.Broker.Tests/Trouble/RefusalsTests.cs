@@ -43,6 +43,50 @@ public sealed class RefusalsTests
     }
 
     [Fact]
+    public void A_full_table_makes_room_once_a_second_and_admits_what_it_drops_in_between()
+    {
+        for (var i = 0; i < 2 * Refusals.EntriesMax; i++)
+        {
+            Add(0, topic: $"{i}");
+        }
+
+        Add(999, topic: "early");
+        Assert.Equal((Refusals.EntriesMax, 0), (_refusals.Since(0).Count(), _refusals.Since(999).Count()));
+        Assert.Equal(999, _refusals.DroppedMs);
+
+        Add(1_000, topic: "late");
+        Assert.Equal("late", Assert.Single(_refusals.Since(999)).Key.Topic);
+    }
+
+    [Theory]
+    [InlineData(ErrorEffect.Routine)]
+    [InlineData(ErrorEffect.Refused)]
+    public void A_flood_of_other_errors_does_not_keep_out_a_lost_write(ErrorEffect effect)
+    {
+        for (var i = 0; i < 2 * Refusals.EntriesMax; i++)
+        {
+            Add(0, topic: $"{i}", effect: effect);
+        }
+
+        Add(1, topic: "orders");
+
+        Assert.Equal("orders", Assert.Single(_refusals.Since(1)).Key.Topic);
+        Assert.Single(_log.Lines);
+    }
+
+    [Fact]
+    public void Clients_beyond_the_lines_of_one_minute_are_logged_in_the_next()
+    {
+        const int ClientsCount = 3 * Refusals.LinesPerMinuteMax;
+        for (var i = 0; i < 4 * ClientsCount; i++)
+        {
+            Add(i / ClientsCount * MinuteMs, clientId: $"id-{i % ClientsCount}");
+        }
+
+        Assert.Equal((ClientsCount, ClientsCount), (_log.Lines.Count, _log.Lines.Distinct().Count()));
+    }
+
+    [Fact]
     public void Counts_cover_the_last_hour_and_health_the_last_five_minutes()
     {
         for (var minute = 0; minute < 180; minute++)

@@ -1,8 +1,13 @@
+using System.Buffers.Binary;
+using FastLog.Broker.Producers;
+using FastLog.Broker.Tests.Authentication;
 using FastLog.Broker.Tests.Harness;
 using FastLog.Broker.Trouble;
+using FastLog.Cluster.Health;
 using FastLog.Hosting;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Security.Authentication;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -41,6 +46,100 @@ public sealed class TroubleWatchTests
             refusals.Select(one => $"{one.Subject.ClientId} {one.Subject.Topic} {one.Error} {(ErrorEffect)one.Effect}")
                 .Order(StringComparer.Ordinal));
         Assert.Contains(refusals, one => one.Message.Contains("socket.request.max.bytes"));
+    }
+
+    [Fact]
+    public async Task An_oversized_request_names_its_user_although_it_is_the_first_after_the_login()
+    {
+        await using var broker = new SaslBroker();
+        await broker.InitializeAsync();
+        using var alice = broker.Connect(new PlainClient("alice", "secret"), SaslMechanism.Plain);
+        var head = alice.Frame(RecordRequests.Produce("t", acks: -1, (0, TestBatch.Of("v"))), 9);
+        BinaryPrimitives.WriteInt32BigEndian(head, 1 << 30);
+        alice.SendOnly(head);
+        Assert.True(alice.IsClosedByBroker());
+
+        using var admin = broker.ConnectPlaintext();
+        var subject = Assert.Single(Ask(admin).Refusals).Subject;
+        Assert.Equal("User:alice test 127.0.0.1", $"{subject.Principal} {subject.ClientId} {subject.Host}");
+    }
+
+    [Fact]
+    public async Task Refused_writes_leave_a_node_in_sync_and_are_no_ailment_for_older_tools()
+    {
+        await using var broker = await TestBroker.StartAsync("message.max.bytes=1000");
+        using var client = broker.Connect();
+        client.CreateTopic("t");
+        Assert.Equal(ErrorCode.MessageTooLarge, client.TryProduce("t", TestBatch.Sized(2_000)).ErrorCode);
+
+        Assert.Contains(RefusedWritesCheck.Name, Ailments(isKnown: true));
+        Assert.DoesNotContain(RefusedWritesCheck.Name, Ailments(isKnown: false));
+        var health = HealthReport.Of(NodeFacts.Read(broker.Server.Node));
+        Assert.Contains(health.Checks, check => check.Name == RefusedWritesCheck.Name);
+        Assert.True(health.IsInSync());
+
+        IEnumerable<string> Ailments(bool isKnown) => client
+            .Send(new DescribeClusterRequest { IncludeAilments = true, IncludeRefusedWrites = isKnown }, 1)
+            .Ailments.Select(one => one.Kind);
+    }
+
+    [Fact]
+    public async Task A_gap_in_the_sequence_loses_a_write_unless_a_batch_before_it_was_too_large()
+    {
+        await using var broker = await TestBroker.StartAsync("message.max.bytes=1000");
+        using var skipping = broker.Connect();
+        using var splitting = broker.Connect();
+        (skipping.ClientId, splitting.ClientId) = ("skipping", "splitting");
+        skipping.CreateTopic("t");
+        var half = new string('v', 600);
+        skipping.Produce("t", TestBatch.Idempotent(1, 0, 0, "a"));
+        skipping.TryProduce("t", TestBatch.Idempotent(1, 0, 3, "d"));
+        splitting.Produce("t", TestBatch.Idempotent(2, 0, 0, "a"));
+        splitting.TryProduce("t", TestBatch.Idempotent(2, 0, 1, half, half));
+        splitting.TryProduce("t", TestBatch.Idempotent(2, 0, 3, "d"));
+
+        Assert.Equal(
+            ["skipping LostWrite", "splitting Routine"],
+            Ask(skipping).Refusals.Where(one => one.Error == "OUT_OF_ORDER_SEQUENCE_NUMBER")
+                .Select(one => $"{one.Subject.ClientId} {(ErrorEffect)one.Effect}").Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public void Only_a_recent_and_final_refusal_explains_a_gap()
+    {
+        var refused = new RefusedBatches();
+        Assert.False(ExplainsAfter(ErrorCode.NotEnoughReplicas, afterMs: 1));
+        Assert.True(ExplainsAfter(ErrorCode.InvalidRecord, afterMs: 1));
+        Assert.False(ExplainsAfter(ErrorCode.MessageTooLarge, afterMs: RefusedBatches.InFlightMsMax));
+
+        bool ExplainsAfter(ErrorCode error, long afterMs)
+        {
+            refused.NoteGap(error, 0);
+            refused.NoteGap(ErrorCode.OutOfOrderSequenceNumber, afterMs);
+            return refused.ExplainsGap;
+        }
+    }
+
+    [Fact]
+    public async Task A_deletion_of_records_blames_the_disk_that_it_waits_for()
+    {
+        var files = new FaultyFileSystem();
+        await using var broker = await TestBroker.StartAsync(files, _ => []);
+        using var client = broker.Connect();
+        client.CreateTopic("t");
+        client.Produce("t", TestBatch.Of("a", "b"));
+        files.Fault = (call, _) =>
+        {
+            Thread.Sleep(call is "fdatasync" or "fsync" ? 300 : 0);
+            return 0;
+        };
+        var request = new DeleteRecordsRequest { TimeoutMs = 30_000 };
+        request.Topics.Add(new() { Name = "t", Partitions = { new() { Offset = 1 } } });
+        client.Send(request, 2);
+        files.Fault = null;
+
+        await Wait.UntilAsync(() => Ask(client).SlowRequests.Any(
+            one => one is { Subject.Api: "DeleteRecords", Phase: (sbyte)RequestPhase.Disk }));
     }
 
     [Fact]

@@ -1,10 +1,12 @@
 using System.Text.Json.Nodes;
 using FastLog.Client;
+using FastLog.Cluster.Health;
 using FastLog.Operations.Usage;
 using FastLog.Security.Authorization;
 using FastLog.Server.Commands.Clients;
 using FastLog.Server.Commands.Health;
 using FastLog.Server.Commands.Output;
+using FastLog.Server.Commands.Restart;
 using FastLog.Testing.Brokers;
 
 namespace FastLog.Server.Tests.Commands.Top;
@@ -130,6 +132,26 @@ public sealed class TroubleTests
             open => open is { Principal: "User:root", ErrorsCount: 1, LastError: "INVALID_REPLICATION_FACTOR" });
 
         static string? Topic(UsageRow row) => row.Topic;
+    }
+
+    [Fact]
+    public async Task Refused_writes_do_not_hold_up_a_rolling_restart()
+    {
+        await using var cluster = new BrokerCluster(3, _ => ["message.max.bytes=10000"]);
+        await cluster.InitializeAsync();
+        var options = new ClientOptions { BootstrapServers = cluster.BootstrapServers };
+        await using var admin = new AdminClient(options);
+        await admin.CreateTopicAsync(new("orders") { Replicas = [[1, 2, 3]] });
+        await cluster.AgreeAsync();
+        Assert.Equal(3, await ProduceAsync(options, "orders", valueBytes: 20_000));
+
+        using var folder = new ScratchDirectory();
+        var health = await new Executable(folder.Path)
+            .SucceedAsync($"fastlog cluster health --wait 20 -b {cluster.BootstrapServers}");
+        Assert.Contains("has refused writes", health);
+        Assert.Equal(HealthStatus.Ok, (await SafeToStopCommand.CheckAsync(options, 1, Wait.Timeout())).Status);
+        var nodes = (await new ClusterReader(options).ReadAsync(Wait.Timeout())).Nodes;
+        Assert.Equal(3, nodes.Count(node => node is { IsRunning: true, Lag: null, Obstacle: null, Outage: null }));
     }
 
     private static async Task FetchAsync(ClientOptions client, TopicAndPartition partition)
