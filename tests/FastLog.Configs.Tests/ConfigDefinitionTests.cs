@@ -94,6 +94,7 @@ public sealed class ConfigDefinitionTests
             "mirror.num.fetchers",
             "num.sync.threads.per.data.dir",
             "replica.fetch.ahead.min.bytes",
+            "rest.proxy.listeners",
             "schema.registry.listeners",
             "topic.rules.exempt.pattern",
             "topic.rules.max.partitions",

@@ -32,7 +32,7 @@ internal sealed class RefusalCollector(Refusals refusals, MetadataImage image, C
     public void AddChecked(ErrorCode error, in ErrorPlace place, string? message)
     {
         var effect = IsUnanswered ? ErrorEffect.LostWrite : ErrorEffects.Of(api, error, _state);
-        if (connection.Kind == PeerKind.Node || connection.IsInProcess)
+        if (connection.Kind == PeerKind.Node || _state.IsOwn(connection))
         {
             if (effect == ErrorEffect.Routine)
             {
