@@ -71,8 +71,15 @@ internal sealed record Call(HttpContext Http, HttpUser User, Func<HttpContext, T
         (response.ContentType, response.ContentLength) = (contentType, bytes.Length);
         for (; !bytes.IsEmpty; bytes = bytes[Math.Min(bytes.Length, PieceBytes)..])
         {
-            var sending = response.BodyWriter.WriteAsync(bytes[..Math.Min(bytes.Length, PieceBytes)]);
-            await (held?.WaitForReaderAsync(sending, response.HttpContext.Abort) ?? new(sending.AsTask()));
+            var piece = bytes[..Math.Min(bytes.Length, PieceBytes)];
+            if (held is null)
+            {
+                await response.BodyWriter.WriteAsync(piece);
+            }
+            else
+            {
+                await held.WaitForReaderAsync(response.BodyWriter.WriteAsync(piece), response.HttpContext.Abort);
+            }
         }
     }
 }
