@@ -24,7 +24,7 @@ public sealed class Logins(Func<BrokerConfig> config, MetadataUsers users, ILogg
     public MetadataUsers Users => users;
 
     /// <summary>The checks of the passwords that come over HTTP.</summary>
-    internal PasswordChecks Passwords { get; } = new(time);
+    internal Lazy<PasswordChecks> Passwords { get; } = new(() => new(time));
 
     /// <summary>The connections that end with their users or tokens.</summary>
     public LoggedInConnections Connections { get; } = new(config, users, time);

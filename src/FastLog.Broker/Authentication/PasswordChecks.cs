@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using FastLog.Platform;
 
 namespace FastLog.Broker.Authentication;
 
@@ -20,7 +21,7 @@ internal sealed class PasswordChecks(TimeProvider time)
     // An address whose last passwords were all wrong is guessing. Its further checks would only hold connections.
     private const int GuessesCount = 8;
 
-    private readonly byte[] _key = RandomNumberGenerator.GetBytes(32);
+    private readonly byte[] _key = NewKey();
     private readonly ConcurrentDictionary<UInt128, byte[]> _right = new();
     private readonly ConcurrentDictionary<UInt128, byte[]> _wrong = new();
     private readonly SemaphoreSlim _turn = new(1);
@@ -62,6 +63,13 @@ internal sealed class PasswordChecks(TimeProvider time)
             _turn.Release();
             line.Leave();
         }
+    }
+
+    private static byte[] NewKey()
+    {
+        var key = new byte[32];
+        NodeEnvironment.Current.FillSecret(key);
+        return key;
     }
 
     private async Task<byte[]?> HashAsync(Line line, UInt128 proof, Func<byte[]?> check)

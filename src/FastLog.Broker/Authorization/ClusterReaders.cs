@@ -150,7 +150,8 @@ public sealed class ClusterReaders(
         // Read after the check, this could be the key of a password that has just replaced the given one.
         var scram = ScramKeyOf(name);
         byte[] stored = [(byte)(plain is null ? 0 : 1), .. plain ?? [], .. scram ?? []];
-        var secret = await logins.Passwords.CheckAsync(name, password, stored, address, Hash).ConfigureAwait(false);
+        var secret = await logins.Passwords.Value.CheckAsync(name, password, stored, address, Hash)
+            .ConfigureAwait(false);
         return await DelayFailureAsync(secret).ConfigureAwait(false);
 
         // The user may have got another password while this check waited for its turn.

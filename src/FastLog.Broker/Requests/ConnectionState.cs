@@ -117,6 +117,9 @@ public sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princip
     /// <summary>The batches that the client is to send again. Threads of disks note them too.</summary>
     public RefusedBatches Refused { get; init; } = new();
 
+    /// <inheritdoc cref="RefusedBatches.ExplainsGap"/>
+    public bool ExpectsGap => Refused.ExplainsGap;
+
     /// <summary>The produces that cannot be appended yet.</summary>
     public ProduceLine Line { get; } = new();
 

@@ -15,7 +15,7 @@ internal static class ErrorEffects
         ApiKey.Produce when error == ErrorCode.CorruptMessage => ErrorEffect.LostWrite,
 
         // It is fatal to librdkafka. BatchOrder has replaced it where the producer only has to send again.
-        ApiKey.Produce when error == ErrorCode.OutOfOrderSequenceNumber && !state.Refused.ExplainsGap =>
+        ApiKey.Produce when error == ErrorCode.OutOfOrderSequenceNumber && !state.ExpectsGap =>
             ErrorEffect.LostWrite,
         _ when error.IsRetriable() || IsPartOfProtocol(error) => ErrorEffect.Routine,
         ApiKey.ApiVersions => ErrorEffect.Routine,

@@ -40,7 +40,12 @@ internal sealed class TopicFinder(ProxyAccess broker, BrokerCalls calls, TimePro
 
             if (!(error == ErrorCode.None || error.IsRetriable()) || time.GetElapsedTime(began) > BrokerCalls.Patience)
             {
-                throw ProxyException.Of(error == ErrorCode.None ? ErrorCode.LeaderNotAvailable : error);
+                // Metadata has no room for the reason.
+                throw ProxyException.Of(
+                    error == ErrorCode.None ? ErrorCode.LeaderNotAvailable : error,
+                    error == ErrorCode.PolicyViolation
+                        ? "The topic is missing, and the topic rules forbid it. 'fastlog topic rules' shows them."
+                        : null);
             }
         }
     }
