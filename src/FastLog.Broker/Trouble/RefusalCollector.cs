@@ -31,6 +31,12 @@ internal sealed class RefusalCollector(Refusals refusals, MetadataImage image, C
     /// <summary>The same with a message that is known to hold nothing that the client has sent.</summary>
     public void AddChecked(ErrorCode error, in ErrorPlace place, string? message)
     {
+        // The REST proxy asks its own broker only whether a topic exists, and needs no leader's address.
+        if (error == ErrorCode.ListenerNotFound && connection.IsInProcess)
+        {
+            return;
+        }
+
         var effect = IsUnanswered ? ErrorEffect.LostWrite : ErrorEffects.Of(api, error, _state);
         if (connection.Kind == PeerKind.Node || _state.IsOwn(connection))
         {
