@@ -52,6 +52,9 @@ internal sealed class NextSteps(InitRequest request, InitPlan plan, string worki
     {
         var secrets = plan.Cluster.Authority.KeyFile is null ? "all passwords" : "all passwords and the CA's key";
         var grant = $"--allow-principal {AdminFiles.PrometheusUser} --operation Describe --cluster";
+        var proxy = plan.Cluster.Ports.TryGetValue(NodeFiles.RestListener, out var port)
+            ? $" Each broker serves the REST proxy on port {port}, with TLS."
+            : "";
         return $"""
             Wrote the files of the cluster {Name} to the folder {Written}.
             Keep it private and back it up: it has {secrets}.
@@ -67,7 +70,7 @@ internal sealed class NextSteps(InitRequest request, InitPlan plan, string worki
               fastlog cluster health --wait 120 --profile {Name}
               fastlog acl add {grant} --execute --profile {Name}
 
-            The console is at https://{plan.Cluster.AddressOf(plan.Nodes[0], "http")}.
+            The console is at https://{plan.Cluster.AddressOf(plan.Nodes[0], "http")}.{proxy}
             The password of the user admin is in {PathOf("admin/admin.password")}.
             The Prometheus job is in {PathOf("admin/prometheus")}.
             {Expiry()}

@@ -48,7 +48,7 @@ public sealed class InitFolderTests : IDisposable
     [Fact]
     public void The_rest_proxy_is_on_for_later_nodes_too()
     {
-        Init($"{Three} --rest-proxy --port rest=18082");
+        Assert.Contains("REST proxy on port 18082", Init($"{Three} --rest-proxy --port rest=18082"));
         Init("--add fourth=a");
 
         var nodes = Contents().Where(file => file.Key.EndsWith("server.properties", StringComparison.Ordinal)).ToList();
