@@ -16,8 +16,11 @@ public sealed class ApplicationTests
     private static readonly Target Kafka = PeerOption.Parse("kafka=127.0.0.1:1,pid=7,pid=8,ca=/peer/ca.pem");
 
     [Fact]
-    public void The_foreign_client_loads_each_broker_once_and_a_peer_keeps_its_defaults() => Assert.Equal(
-        [(Own, Driver.Confluent, 1), ("kafka", Driver.Confluent, null)],
+    public void The_foreign_client_loads_a_peer_with_its_defaults_and_with_syncs() => Assert.Equal(
+        [
+            (Own, Driver.Confluent, null), ("kafka, defaults", Driver.Confluent, null),
+            ("kafka, flush.messages=1", Driver.Confluent, 1),
+        ],
         LoadOrder.OfRound(Named("events"), [Ours, Kafka], Read("suite --applications"))
             .Select(order => (order.Target.Name, order.Driver, order.FlushMessages)));
 

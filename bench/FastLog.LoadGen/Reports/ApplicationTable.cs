@@ -29,7 +29,9 @@ internal static class ApplicationTable
             let words = string.Join(", ", Remarks.On(row.Scenario, row.Case, whole.Extent))
             where words != ""
             select $"\n- {row.Case.Target} in `{row.Scenario.Name}`: {words}.";
-        var peers = rows.Select(row => row.Case.Target).Except([Target.OwnName, Target.EarlierName])
+
+        // A peer has a row for each way to sync, such as "kafka, defaults".
+        var peers = rows.Select(row => row.Case.Target.Split(',')[0]).Except([Target.OwnName, Target.EarlierName])
             .Select(name => $" The harness had no control of the distance and the TLS of {name}.");
         var caption = Caption(whole, rows[0].Scenario.Load) + string.Concat(peers);
         return $"{caption}\n\n{table}\n{string.Concat(remarks)}".TrimEnd();

@@ -11,7 +11,7 @@ internal static class ApplicationScenarios
         HasDuration = true,
         PartitionsCount = 48,
         RecordSizeBytes = 500,
-        PeerSync = PeerSync.Defaults,
+        PeerSync = PeerSync.Both,
         IsIdempotent = false,
 
         // A run ends early at 4 GB, because modelled volumes keep all three replicas in memory.
@@ -22,7 +22,7 @@ internal static class ApplicationScenarios
     private static readonly Figure[] Shown =
     [
         RecordsPerSecond, TransactionsPerSecond, P50Ms, P99Ms, ReadP50Ms, ReadP99Ms, ReadRecordsPerSecond, BrokerCpus,
-        GeneratorCpus, DeviceShare, CoresShare,
+        BrokerCpuSecondsPerGigabyte, GeneratorCpus, DeviceShare, CoresShare,
     ];
 
     public static Scenario SteadyEvents { get; } =
