@@ -4,5 +4,5 @@ description: A log broker that speaks the Kafka protocol and acknowledges what i
 type: application
 kubeVersion: ">=1.27.0-0"
 # Packaging sets both to the version of the program.
-version: 0.9.0
-appVersion: 0.9.0
+version: 0.10.0
+appVersion: 0.10.0
