@@ -39,7 +39,7 @@ public sealed class LoginTests : IDisposable
         (await WriteAsync(nobody with { Client = stranger })).AssertRefused(40301, "TOPIC_AUTHORIZATION_FAILED");
         (await WriteAsync(With(_key, "stranger"))).AssertRefused(40301, "TOPIC_AUTHORIZATION_FAILED");
         (await WriteAsync(With(_key, "hook", expires: 1))).AssertRefused(40101, "expired");
-        (await WriteAsync(With(new("one"), "hook"))).AssertRefused(40101, "signature");
+        (await WriteAsync(With(new("one"), "hook"))).AssertRefused(40101, "not signed");
         (await WriteAsync(nobody)).AssertRefused(40101, "A bearer token works too");
         Assert.Equal([2], (await WriteAsync(With(_key, "hook"))).Offsets);
 
