@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using FastLog.Configs.Catalogue;
 using FastLog.Security.Patterns;
 using static System.FormattableString;
@@ -8,7 +9,7 @@ namespace FastLog.Configs;
 /// The rules for topics, which take the place of Kafka's policy classes. Each check gives null, or the rule that is
 /// broken and why, to be read after "breaks the rule".
 /// </summary>
-public sealed record TopicPolicy(
+public sealed partial record TopicPolicy(
     int ReplicasMin,
     int InSyncMin,
     int PartitionsMax,
@@ -61,12 +62,26 @@ public sealed record TopicPolicy(
     public static string? FindKeyIn(string message) =>
         Array.Find(RuleKeys.All, key => message.Contains($" {key.Name}=", StringComparison.Ordinal))?.Name;
 
+    /// <summary>Null unless a value is a pattern of a rule that has lost its square brackets. The option --add-config
+    /// of Kafka's tool removes them all, so that [a-z]+ arrives as a-z+, which is valid and matches no usual name.
+    /// </summary>
+    public static string? WhyNotMeant(string key, string value) =>
+        key is NameKey or ExemptKey && !value.Contains('[', StringComparison.Ordinal)
+        && BareRange().Match(value) is { Success: true } found && found.Groups["range"].Value is var range
+            ? $"The pattern has {range} without square brackets, which kafka-configs --add-config removes. Use its "
+                + $"--add-config-file, or: fastlog config set --brokers '{key}=[{range}]+'. If you mean the very "
+                + $@"text {range}, write {range[0]}\-{range[2]}."
+            : null;
+
     /// <summary>Whether no rule applies to a topic.</summary>
     public bool Exempts(string topic) => _exempt?.Matches(topic) == true;
 
     /// <summary>Checks the name of a new topic.</summary>
     public string? CheckName(string topic) =>
-        _names?.Matches(topic) == false ? $"{NameKey}={NamePattern}: its name does not match" : null;
+        _names?.Matches(topic) == false
+            ? $"{NameKey}={NamePattern}: its name does not match"
+                + (WhyNotMeant(NameKey, NamePattern) is { } why ? $". {why.TrimEnd('.')}" : "")
+            : null;
 
     /// <summary>Checks a number of partitions.</summary>
     public string? CheckPartitions(int count) => PartitionsMax > 0 && count > PartitionsMax
@@ -107,6 +122,10 @@ public sealed record TopicPolicy(
         { IsCompacted: false } => (-1, -1),
         _ => (null, null),
     };
+
+    // A range that is repeated or stands alone, and not the middle of a name such as data-zone.
+    [GeneratedRegex(@"(?<range>a-z|A-Z|0-9)(?:[-_.\\]*[+*{]|(?<!\w...)(?:a-z|A-Z|0-9)*\b)")]
+    private static partial Regex BareRange();
 
     // Clients choose the names, and the controller must not backtrack over them.
     private static JavaPattern? Parse(string key, string pattern)

@@ -71,33 +71,18 @@ public static partial class TimeText
 
     /// <summary>A length of time such as 7d or 1h30m, in ms.</summary>
     /// <exception cref="FormatException">The text is no such length, or it is 0.</exception>
-    public static long ParseDuration(string text, string name) => MsAgo($"-{text}") is >= 1 and var ms && ms <= LastMs
-        ? (long)ms
-        : throw new FormatException(
-            $"{name} {text}: give a time above 0, such as 7d or 1h30m (units ms, s, m, h, d, w)");
+    public static long ParseDuration(string text, string name) =>
+        Amounts.MsOf(text) is >= 1 and var ms && ms <= LastMs
+            ? (long)ms
+            : throw new FormatException(
+                $"{name} {text}: give a time above 0, such as 7d or 1h30m (units ms, s, m, h, d, w)");
 
     /// <summary>A time as ISO 8601 in UTC, which <see cref="Parse"/> reads back.</summary>
     public static string Show(long timestampMs) => DateTimeOffset
         .FromUnixTimeMilliseconds(Math.Min(timestampMs, LastMs))
         .ToString("yyyy-MM-dd'T'HH:mm:ss.FFF'Z'", CultureInfo.InvariantCulture);
 
-    private static double? MsAgo(string text) => Ago().Match(text) is { Success: true } ago
-        ? ago.Groups["count"].Captures.Zip(ago.Groups["unit"].Captures, MsOf).Sum()
-        : null;
-
-    private static double MsOf(Capture count, Capture unit) =>
-        double.Parse(count.Value, CultureInfo.InvariantCulture) * unit.Value switch
-        {
-            "ms" => 1,
-            "s" => TimeSpan.MillisecondsPerSecond,
-            "m" => TimeSpan.MillisecondsPerMinute,
-            "h" => TimeSpan.MillisecondsPerHour,
-            "d" => TimeSpan.MillisecondsPerDay,
-            _ => 7 * TimeSpan.MillisecondsPerDay,
-        };
-
-    [GeneratedRegex(@"\A-(?:(?<count>[0-9]+(?:\.[0-9]+)?)(?<unit>ms|[smhdw]))+\z")]
-    private static partial Regex Ago();
+    private static decimal? MsAgo(string text) => text is ['-', .. var length] ? Amounts.MsOf(length) : null;
 
     [GeneratedRegex(@"\A[0-9]{4}-[0-9]{2}-[0-9]{2}"
         + @"(?:[T ][0-9]{2}:[0-9]{2}(?::[0-9]{2}(?:[.,][0-9]+)?)?(?<zone>Z|[+-][0-9]{2}(?::?[0-9]{2})?)?)?\z")]

@@ -9,11 +9,15 @@ public sealed partial class AdminClient
 {
     /// <summary>All configs of a topic, a broker or another resource, sorted by name.</summary>
     /// <exception cref="KafkaException">UnknownTopicOrPartition, InvalidRequest, ...</exception>
-    public async Task<IReadOnlyList<ConfigEntry>> DescribeConfigsAsync(
-        ConfigResourceType type, string name, CancellationToken cancellationToken = default)
+    public Task<IReadOnlyList<ConfigEntry>> DescribeConfigsAsync(
+        ConfigResourceType type, string name, CancellationToken cancellationToken = default) =>
+        DescribeConfigsAsync(type, name, withSynonyms: type == ConfigResourceType.Broker, cancellationToken);
+
+    internal async Task<IReadOnlyList<ConfigEntry>> DescribeConfigsAsync(
+        ConfigResourceType type, string name, bool withSynonyms, CancellationToken cancellationToken)
     {
-        DescribeConfigsRequest request = new();
-        request.IncludeDocumentation = request.IncludeSynonyms = type == ConfigResourceType.Broker;
+        DescribeConfigsRequest request = new() { IncludeSynonyms = withSynonyms };
+        request.IncludeDocumentation = type == ConfigResourceType.Broker;
         request.IncludeAuthors = type == ConfigResourceType.Group;
         DescribeConfigsRequest.DescribeConfigsResource resource = request.Resources.Add();
         resource.ResourceType = (sbyte)type;
@@ -73,6 +77,9 @@ public sealed partial class AdminClient
             StaticValue = config.Synonyms
                 .FirstOrDefault(one => one.Name == config.Name && one.Source == (sbyte)ConfigSource.StaticBroker)
                 ?.Value,
+            Overridden = config.Synonyms.FirstOrDefault(one => one.Source != config.ConfigSource) is { } next
+                ? new(next.Name, next.Value, (ConfigSource)next.Source, config.ReadOnly, config.IsSensitive)
+                : null,
         };
 
     /// <summary>Only a broker itself knows what it was started with; of topics every broker knows all.</summary>

@@ -96,6 +96,9 @@ public sealed record ConfigEntry(string Name, string? Value, ConfigSource Source
 
     /// <summary>For a broker's config: its value in the properties file, even if a dynamic one overrides it.</summary>
     internal string? StaticValue { get; init; }
+
+    /// <summary>What the next weaker source has, perhaps under another key; only if synonyms were asked for.</summary>
+    internal ConfigEntry? Overridden { get; init; }
 }
 
 /// <summary>The types of configs that are compared in their own way; the numbers are Kafka's.</summary>

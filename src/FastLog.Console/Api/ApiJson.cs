@@ -98,7 +98,7 @@ namespace FastLog.WebConsole.Api;
 [JsonSerializable(typeof(Paged<UserDescription>))]
 [JsonSerializable(typeof(PartitionsRequest))]
 [JsonSerializable(typeof(ProviderLogout))]
-[JsonSerializable(typeof(Quota))]
+[JsonSerializable(typeof(QuotaChange))]
 [JsonSerializable(typeof(Reassignment))]
 [JsonSerializable(typeof(RecordDeletion))]
 [JsonSerializable(typeof(RecordRequest))]

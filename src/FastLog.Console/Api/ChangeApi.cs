@@ -15,16 +15,22 @@ internal static class ChangeApi
     public static void Map(IEndpointRouteBuilder api) => api.MapGet("/changes", ListAsync);
 
     /// <summary>Lists who changed what: the newest 1,000 entries that match. The search looks at all their texts.
-    /// 'missing' says where there are gaps, and whether older entries match too.</summary>
+    /// 'missing' says where there are gaps, and whether older entries match too. With 'units', the details have
+    /// times and sizes such as 30 d in place of plain numbers.</summary>
     public static async Task<Paged<RecordedChange>> ListAsync(
-        Session session, [AsParameters] PageQuery query, string? type, string? resource, string? user)
+        Session session,
+        [AsParameters] PageQuery query,
+        string? type,
+        string? resource,
+        string? user,
+        bool units = false)
     {
         var filter = new ChangeFilter
         {
             ResourceType = type,
             Resource = resource,
             User = user,
-            Text = query.Search,
+            Text = units ? ConfigAmounts.AsInDetail(query.Search) : query.Search,
             Limit = ChangesMax + 1,
         };
         var (changes, gaps) = await session.Admin.DescribeHistoryAsync(filter, session.Ended);
@@ -36,6 +42,8 @@ internal static class ChangeApi
         }
 
         var page = (query with { Search = "" }).Cut(changes.Take(ChangesMax), change => change.Resource);
-        return page with { Missing = missing is [] ? null : missing };
+        var shown = page.Items.Select(change =>
+            units ? change with { Details = [.. change.Details.Select(ConfigAmounts.ShowInDetail)] } : change);
+        return page.With(shown) with { Missing = missing is [] ? null : missing };
     }
 }

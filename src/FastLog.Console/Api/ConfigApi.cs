@@ -9,7 +9,8 @@ using Microsoft.AspNetCore.Routing;
 
 namespace FastLog.WebConsole.Api;
 
-/// <summary>One config: its value, where that comes from, and its default.</summary>
+/// <summary>One config: its value, where that comes from, and its built-in default. 'overridden' is what would
+/// apply without this value, if that is known.</summary>
 internal sealed record ConfigRow(
     string Name,
     string? Value,
@@ -17,7 +18,8 @@ internal sealed record ConfigRow(
     Client.ConfigSource Source,
     bool ReadOnly,
     bool Sensitive,
-    string? Documentation);
+    string? Documentation,
+    InheritedValue? Overridden = null);
 
 /// <summary>The configs of brokers, topics, groups and subscriptions to client metrics.</summary>
 internal static class ConfigApi
@@ -26,6 +28,7 @@ internal static class ConfigApi
     {
         api.MapGet("/configs/{type}", ListAsync);
         api.MapPatch("/configs/{type}", ChangeAsync);
+        api.MapPost("/client-metrics/subscriptions", SubscribeAsync);
         api.MapGet("/rules", ListRulesAsync);
     }
 
@@ -36,23 +39,28 @@ internal static class ConfigApi
     {
         var (resource, catalog) = Find(type);
         return query.Cut(
-            from entry in await session.Admin.DescribeConfigsAsync(resource, name, session.Ended)
+            from described in await ConfigOverrides.ReadAsync(session.Admin, resource, name, session.Ended)
+            let entry = described.Config
             let definition = catalog.Find(entry.Name)
             let isSet = entry.Source != Client.ConfigSource.Default
-            where !changed || (isSet && (entry.IsSensitive || entry.Value != definition?.Default))
+            where !changed || ConfigOverrides.IsOwn(resource, name, entry)
+                || (isSet && (entry.IsSensitive || entry.Value != definition?.Default))
             orderby !isSet
-            select RowOf(entry, definition),
+            select RowOf(entry, definition) with { Overridden = described.Overridden },
             row => row.Name);
     }
 
-    /// <summary>Lists the rules for topics. They are configs of all brokers, and are set like those.</summary>
-    public static async Task<Paged<ConfigRow>> ListRulesAsync(Session session, [AsParameters] PageQuery query) =>
-        query.Cut(
-            from entry in await RulesInForce.ReadAsync(session.Admin, session.Ended)
-            select RowOf(entry, BrokerConfigDefinitions.Find(entry.Name)),
-            row => row.Name);
+    /// <summary>Lists the rules for topics. They are configs of all brokers, and are set like those. 'missing' says
+    /// what nodes of Kafka mean for them.</summary>
+    public static async Task<Paged<ConfigRow>> ListRulesAsync(Session session, [AsParameters] PageQuery query)
+    {
+        var (rules, note) = await RulesInForce.ReadAsync(session.Admin, session.Ended);
+        var rows = rules.Select(entry => RowOf(entry, BrokerConfigDefinitions.Find(entry.Name)));
+        return query.Cut(rows, row => row.Name) with { Missing = note is null ? null : [note] };
+    }
 
-    /// <summary>Sets configs; null removes one. A broker without a name means all brokers.</summary>
+    /// <summary>Sets configs; null removes one. A broker without a name means all brokers. Times and sizes may have a
+    /// unit, such as 7d or 1.5 GiB.</summary>
     public static async Task<NoContent> ChangeAsync(
         Session session, string type, Dictionary<string, string?> values, string name = "")
     {
@@ -60,11 +68,25 @@ internal static class ConfigApi
             Find(type).Resource,
             name,
             [
-                .. values.Select(entry => new Client.ConfigChange(
-                    entry.Key, entry.Value is null ? ConfigChangeKind.Delete : ConfigChangeKind.Set, entry.Value)),
+                .. values.Select(entry => entry.Value is null
+                    ? new Client.ConfigChange(entry.Key, ConfigChangeKind.Delete, null)
+                    : new(entry.Key, ConfigChangeKind.Set, ConfigAmounts.ToNumber(entry.Key, entry.Value))),
             ],
             cancellationToken: session.Ended);
         return TypedResults.NoContent();
+    }
+
+    /// <summary>Creates a subscription to client metrics that does not exist yet, with these configs.</summary>
+    public static async Task<NoContent> SubscribeAsync(Session session, string name, Dictionary<string, string?> values)
+    {
+        AccessEntries.CheckName(name);
+        ApiException.Require(
+            values.Values.Any(value => value is not null), "A subscription needs a config, such as 'metrics'.");
+        return (await session.Admin.ListConfigResourcesAsync(session.Ended)).Contains(name)
+            ? throw new ApiException(
+                StatusCodes.Status409Conflict,
+                $"Subscription {name} exists already. Open it under Subscriptions to change it.")
+            : await ChangeAsync(session, "client-metrics", values, name);
     }
 
     private static ConfigRow RowOf(Client.ConfigEntry entry, ConfigDefinition? definition) => new(

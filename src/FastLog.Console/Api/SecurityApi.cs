@@ -1,3 +1,4 @@
+using System.Text.Json;
 using FastLog.Client;
 using FastLog.Operations;
 using FastLog.Security.Authentication;
@@ -14,8 +15,14 @@ namespace FastLog.WebConsole.Api;
 /// <summary>One limit of a client.</summary>
 /// <param name="Entity">The names of its 'user', 'client-id' or 'ip'; null for the default of all.</param>
 /// <param name="Key">Kafka's name of the limit, such as producer_byte_rate.</param>
-/// <param name="Value">The limit; null removes it.</param>
+/// <param name="Value">The limit.</param>
 internal sealed record Quota(Dictionary<string, string?> Entity, string Key, double? Value);
+
+/// <summary>A change of one limit of a client.</summary>
+/// <param name="Entity">The names of its 'user', 'client-id' or 'ip'; null for the default of all.</param>
+/// <param name="Key">Kafka's name of the limit, such as producer_byte_rate.</param>
+/// <param name="Value">The limit as a number, or as a text such as "1 MiB/s"; null removes it.</param>
+internal sealed record QuotaChange(Dictionary<string, string?> Entity, string Key, JsonElement Value);
 
 /// <summary>ACLs, users and quotas.</summary>
 internal static class SecurityApi
@@ -110,20 +117,23 @@ internal static class SecurityApi
         quota => $"{string.Join(' ', quota.Entity.Values)} {quota.Key}");
 
     /// <summary>Sets or removes a quota.</summary>
-    public static async Task<NoContent> SetQuotaAsync(Session session, Quota quota)
+    public static async Task<NoContent> SetQuotaAsync(Session session, QuotaChange quota)
     {
         if (QuotaEntity.TryRead(quota.Entity.Select(part => (part.Key, part.Value)), out var entity) is { } fault)
         {
             throw new FormatException(fault);
         }
 
-        if (quota.Value is not null)
+        double? limit = quota.Value.ValueKind == JsonValueKind.Null
+            ? null
+            : ConfigAmounts.ToLimit(quota.Key, quota.Value.ToString());
+        if (limit is not null)
         {
             await QuotaMistakes.CheckAsync(session.Admin, entity, session.Ended);
         }
 
         await session.Admin.AlterClientQuotasAsync(
-            entity, new Dictionary<string, double?> { [quota.Key] = quota.Value }, cancellationToken: session.Ended);
+            entity, new Dictionary<string, double?> { [quota.Key] = limit }, cancellationToken: session.Ended);
         return TypedResults.NoContent();
     }
 }

@@ -89,7 +89,10 @@ internal static class TopicApi
             topic.Replicas is null or (>= -1 and <= short.MaxValue),
             $"A topic cannot have {topic.Replicas} replicas. Choose from 1 to the number of brokers.");
         return session.Admin.CreateTopicAsync(
-            new(topic.Name, topic.Partitions ?? -1, (short)(topic.Replicas ?? -1)) { Configs = topic.Configs ?? [] },
+            new(topic.Name, topic.Partitions ?? -1, (short)(topic.Replicas ?? -1))
+            {
+                Configs = ConfigAmounts.ToNumbers(topic.Configs),
+            },
             cancellationToken: session.Ended);
     }
 

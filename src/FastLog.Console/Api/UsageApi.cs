@@ -1,4 +1,5 @@
 using FastLog.Operations.Usage;
+using FastLog.WebConsole.Browsing;
 using FastLog.WebConsole.Sessions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -46,8 +47,12 @@ internal static class UsageApi
         UsageOrder sort = UsageOrder.Bytes,
         CancellationToken cancellationToken = default)
     {
+        var schemas = session.Registry is { } registry ? new RecordDecoder(registry) : null;
+        var decoder = schemas is null ? null : new KeyDecoder(
+            record => schemas.Decode(record, isKey: true) is { } key ? key.Readable ?? key.Json : null,
+            schemas.LoadAsync);
         var sample = await KeySample.ReadAsync(
-            session.Admin, session.Options, new(topic, partition), sort, cancellationToken);
+            session.Admin, session.Options, new(topic, partition), sort, decoder, cancellationToken);
         return sample with { Keys = [.. sample.Keys.Take(KeysMax)] };
     }
 }

@@ -1,8 +1,5 @@
-using System.Buffers;
-using System.Buffers.Binary;
-using System.Globalization;
 using System.Text;
-using System.Text.Unicode;
+using FastLog.Operations;
 using FastLog.Records;
 
 namespace FastLog.WebConsole.Browsing;
@@ -10,21 +7,12 @@ namespace FastLog.WebConsole.Browsing;
 /// <summary>Bytes as text where they are readable UTF-8, and as hex otherwise. Long ones are cut.</summary>
 internal sealed record ShownBytes(int Size, bool Cut, string? Text, string? Hex, DecodedPart? Decoded = null)
 {
-    private static readonly SearchValues<byte> Unreadable = SearchValues.Create(
-        [.. Enumerable.Range(0, ' ').Where(code => code is not ('\t' or '\n' or '\r')).Select(code => (byte)code)]);
-
     /// <summary>What binary data of 4, 8 or 16 bytes means as a big-endian integer or a UUID.</summary>
     public string? Readable { get; init; }
 
-    public static bool IsText(ReadOnlySpan<byte> bytes) => Utf8.IsValid(bytes) && !bytes.ContainsAny(Unreadable);
+    public static bool IsText(ReadOnlySpan<byte> bytes) => BinaryText.IsText(bytes);
 
-    public static string? ReadBinary(ReadOnlySpan<byte> bytes) => bytes.Length switch
-    {
-        4 => BinaryPrimitives.ReadInt32BigEndian(bytes).ToString(CultureInfo.InvariantCulture),
-        8 => BinaryPrimitives.ReadInt64BigEndian(bytes).ToString(CultureInfo.InvariantCulture),
-        16 => new Guid(bytes, bigEndian: true).ToString(),
-        _ => null,
-    };
+    public static string? ReadBinary(ReadOnlySpan<byte> bytes) => BinaryText.Read(bytes);
 
     public static ShownBytes Of(ReadOnlySpan<byte> bytes, int bytesMax, DecodedPart? decoded = null)
     {

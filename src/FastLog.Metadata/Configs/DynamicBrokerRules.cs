@@ -56,6 +56,9 @@ internal static class DynamicBrokerRules
         Check(name, value, isForAll)
         ?? (Protection.WhyPlaceholderRefused(name, value) is { } reason
             ? new Refusal(ErrorCode.InvalidConfig, reason)
+            : null)
+        ?? (TopicPolicy.WhyNotMeant(name, value) is { } why
+            ? new Refusal(ErrorCode.InvalidConfig, $"Invalid value {Quoted.Plain(value)} for {name}: {why}")
             : null);
 
     /// <summary>Null when a change of the counts of threads is not too large a step.</summary>

@@ -17,8 +17,10 @@ namespace FastLog.Metadata.Control;
 /// </summary>
 /// <param name="image">The cluster before the records.</param>
 /// <param name="author">Who asked.</param>
-internal sealed class ChangeDescriber(MetadataImage image, Author author)
+/// <param name="given">This node's file.</param>
+internal sealed class ChangeDescriber(MetadataImage image, Author author, BrokerConfig given)
 {
+    private readonly InheritedValues _inherited = new(given, image);
     private readonly Dictionary<Guid, string> _created = [];
     private readonly HashSet<string> _createdNames = [];
 
@@ -167,15 +169,23 @@ internal sealed class ChangeDescriber(MetadataImage image, Author author)
                 : null;
         }
 
-        // A key that is not known may be a plug-in's password.
-        var what = definition is { IsSensitive: false } ? Setting(key, config.Value, before?.GetValueOrDefault(key))
-            : Setting(key, config.Value is null ? null : "[hidden]", null);
         var kind = type == ConfigResourceType.Topic && _createdNames.Contains(name) ? TopicCreated
             : key.Contains("replication.throttled.", StringComparison.Ordinal) ? ThrottleChanged
             : ConfigChanged;
+
+        // A key that is not known may be a plug-in's password.
+        var what = definition is { IsSensitive: false }
+            ? Setting(key, config.Value, before?.GetValueOrDefault(key) ?? Inherited(definition))
+            : Setting(key, config.Value is null ? null : "[hidden]", null);
         return key == BalanceConfig.PlanKey && author.IsNode
             ? null
             : new(kind, Word(type), name.Length > 0 ? name : "*", [what]);
+
+        // A listener's key has the definition of the key for all listeners, but not that key's value.
+        string? Inherited(ConfigDefinition known) =>
+            kind == ConfigChanged && config.Value is not null && known.Name == key
+                ? _inherited.Describe(resource, known)
+                : null;
     }
 
     private Change OfQuota(ClientQuotaRecord quota)

@@ -50,7 +50,7 @@ public sealed partial class Controller
             }
 
             var timeMs = UnixMs;
-            changes = new ChangeDescriber(image, author).Describe(decision.Records)
+            changes = new ChangeDescriber(image, author, Config).Describe(decision.Records)
                 .ConvertAll(change => change.By(author, timeMs));
             return decision with { Records = [.. RecordsOf(changes), .. decision.Records] };
         }

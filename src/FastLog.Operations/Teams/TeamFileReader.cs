@@ -76,13 +76,26 @@ internal static class TeamFileReader
                 { IsNumber: true } => value.WholeNumber?.ToString(CultureInfo.InvariantCulture),
                 _ => null,
             };
-            if (!configs.TryAdd(ReadName(key), meant ?? string.Join(',', value.OneOrMany.Select(item => item.Text))))
+            if (!configs.TryAdd(ReadName(key), meant ?? ReadAmount(key, value)))
             {
                 throw key.Fault($"{Quoted.Value(key.Text)} is given twice");
             }
         }
 
         return configs;
+    }
+
+    private static string ReadAmount(YamlValue key, YamlValue value)
+    {
+        var (name, text) = (key.Text, string.Join(',', value.OneOrMany.Select(item => item.Text)));
+        try
+        {
+            return ConfigAmounts.ToNumber(name, text);
+        }
+        catch (FormatException e)
+        {
+            throw value.Fault(e.Message);
+        }
     }
 
     private static List<AclBinding> ReadAcls(YamlValue entry)
@@ -153,7 +166,7 @@ internal static class TeamFileReader
         return new(entity, entry.Require("limits").Fields.ToDictionary(limit => limit.Key.Text, ReadLimit));
 
         double ReadLimit((YamlValue Key, YamlValue Value) limit) =>
-            limit.Value.Number is not { } number
+            (limit.Value.Number ?? (double?)ConfigValues.NumberOf(ReadAmount(limit.Key, limit.Value))) is not { } number
                 ? throw limit.Value.Fault($"{Quoted.Value(limit.Value.Text)} is not a number")
             : QuotaKeys.WhyRefused(entity, Quoted.Plain(limit.Key.Text), number) is { } why ? throw limit.Key.Fault(why)
             : number;

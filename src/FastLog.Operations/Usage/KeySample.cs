@@ -1,16 +1,29 @@
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Unicode;
 using FastLog.Client;
+using FastLog.Records;
 
 namespace FastLog.Operations.Usage;
 
 /// <summary>The records of a sample that have one key.</summary>
-/// <param name="Key">The key as text, or as 0x and hexadecimal digits if it is not UTF-8. One of over 200 bytes is
+/// <param name="Key">The key as text, or as 0x and hexadecimal digits if it is binary. One of over 200 bytes is
 /// shortened, and ends in "...". Null stands for the records without a key.</param>
 /// <param name="Records">How many they are.</param>
 /// <param name="Bytes">Their keys and values, uncompressed.</param>
-public sealed record SampledKey(string? Key, long Records, long Bytes);
+public sealed record SampledKey(string? Key, long Records, long Bytes)
+{
+    /// <summary>What a binary key means: JSON, an integer or a UUID. Null if that is not known.</summary>
+    public string? Readable { get; init; }
+
+    /// <summary>How that was read: by its 'schema', or as 'int32', 'int64' or 'UUID'.</summary>
+    public string? Format { get; init; }
+}
+
+/// <summary>Decodes the keys that name a schema.</summary>
+/// <param name="JsonOf">The JSON of a record's key; null if it has none.</param>
+/// <param name="LoadAsync">Loads the schemas of a fetch beforehand, because its records are only lent.</param>
+public sealed record KeyDecoder(
+    Func<RecordView, string?> JsonOf, Func<FetchedRecords, CancellationToken, Task>? LoadAsync = null);
 
 /// <summary>The keys of a partition's newest records. A consumer reads them, so this takes Read on the topic, and costs
 /// the brokers nothing until somebody asks.</summary>
@@ -33,6 +46,7 @@ public sealed record KeySample(long Records, long Bytes, long? FromMs, long? ToM
         ConsumerOptions options,
         TopicAndPartition partition,
         UsageOrder order,
+        KeyDecoder? decoder,
         CancellationToken cancellationToken)
     {
         var first = await OffsetAsync(StartPosition.Earliest).ConfigureAwait(false);
@@ -42,7 +56,7 @@ public sealed record KeySample(long Records, long Bytes, long? FromMs, long? ToM
         // Aborted records and open transactions are load too.
         await using var consumer = new Consumer(
             options with { IsolationLevel = IsolationLevel.ReadUncommitted, FollowsRecreatedTopics = false });
-        var tally = new Tally();
+        var tally = new Tally(decoder);
 
         // The size of records is not known before, so the ranges grow: large records end the sample near the end.
         for (var count = FirstOffsetsCount; end > first && tally.FetchedBytes < FetchedBytesMax; count *= 4)
@@ -52,6 +66,8 @@ public sealed record KeySample(long Records, long Bytes, long? FromMs, long? ToM
             for (var next = start; next < end && tally.FetchedBytes < FetchedBytesMax;)
             {
                 using var fetched = await consumer.ReadAsync(cancellationToken).ConfigureAwait(false);
+                await (decoder?.LoadAsync?.Invoke(fetched, cancellationToken) ?? Task.CompletedTask)
+                    .ConfigureAwait(false);
                 tally.Add(fetched, end);
                 next = fetched.IsAtEnd ? end : fetched.NextOffset;
             }
@@ -67,7 +83,7 @@ public sealed record KeySample(long Records, long Bytes, long? FromMs, long? ToM
                 .ConfigureAwait(false))[partition].Offset;
     }
 
-    private sealed class Tally
+    private sealed class Tally(KeyDecoder? decoder)
     {
         // Keys may be huge, so they are told apart by their hashes.
         private readonly Dictionary<string, SampledKey> _keys = [];
@@ -87,8 +103,12 @@ public sealed record KeySample(long Records, long Bytes, long? FromMs, long? ToM
                 }
 
                 var id = record.KeyIsNull ? "" : Convert.ToBase64String(SHA256.HashData(record.Key));
-                var before = _keys.GetValueOrDefault(id) ?? new(record.KeyIsNull ? null : Show(record.Key), 0, 0);
-                _keys[id] = new(before.Key, before.Records + 1, before.Bytes + record.Key.Length + record.Value.Length);
+                var before = _keys.GetValueOrDefault(id) ?? (record.KeyIsNull ? new(null, 0, 0) : Describe(record));
+                _keys[id] = before with
+                {
+                    Records = before.Records + 1,
+                    Bytes = before.Bytes + record.Key.Length + record.Value.Length,
+                };
                 _fromMs = Math.Min(_fromMs ?? long.MaxValue, record.TimestampMs);
                 _toMs = Math.Max(_toMs ?? long.MinValue, record.TimestampMs);
             }
@@ -107,8 +127,18 @@ public sealed record KeySample(long Records, long Bytes, long? FromMs, long? ToM
         private static string Show(ReadOnlySpan<byte> key)
         {
             var shown = key[..Math.Min(key.Length, ShownKeyBytesMax)];
-            return (Utf8.IsValid(key) ? Encoding.UTF8.GetString(shown) : $"0x{Convert.ToHexStringLower(shown)}")
+            return (BinaryText.IsText(key) ? Encoding.UTF8.GetString(shown) : $"0x{Convert.ToHexStringLower(shown)}")
                 + (shown.Length < key.Length ? "..." : "");
+        }
+
+        private SampledKey Describe(in RecordView record)
+        {
+            var (readable, format) = decoder?.JsonOf(record) is { } json
+                ? (Show(Encoding.UTF8.GetBytes(json)), "schema")
+                : !BinaryText.IsText(record.Key) && BinaryText.Read(record.Key) is { } plain
+                    ? (plain, record.Key.Length == 16 ? "UUID" : $"int{8 * record.Key.Length}")
+                    : (null, null);
+            return new(Show(record.Key), 0, 0) { Readable = readable, Format = format };
         }
     }
 }

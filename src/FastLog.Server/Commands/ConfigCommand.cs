@@ -1,5 +1,6 @@
 using System.CommandLine;
 using FastLog.Client;
+using FastLog.Operations;
 
 namespace FastLog.Server.Commands;
 
@@ -38,7 +39,7 @@ internal static class ConfigCommand
     {
         var pairs = new Argument<string[]>("key=value")
         {
-            Description = "The configs to set.",
+            Description = "The configs to set. Times and sizes may have a unit, such as retention.ms=7d.",
             HelpName = "KEY=VALUE",
             Arity = ArgumentArity.OneOrMore,
         };
@@ -47,7 +48,7 @@ internal static class ConfigCommand
             parsed =>
             [
                 .. parsed.GetRequiredValue(pairs)
-                    .Select(text => KeyValueText.Parse(text, "set"))
+                    .Select(text => KeyValueText.ParseConfig(text, "set"))
                     .Select(pair => new ConfigChange(pair.Key, ConfigChangeKind.Set, pair.Value)),
             ]);
     }
@@ -78,8 +79,10 @@ internal static class ConfigCommand
             var (type, name) = target.From(parsed);
             var (changes, isDryRun) = (changesIn(parsed), parsed.GetValue(dryRun));
             await using var admin = address.Connect(parsed);
+            var notSet = await ConfigOverrides.FindNotSetAsync(admin, type, name, changes, cancellationToken)
+                .ConfigureAwait(false);
             await admin.IncrementalAlterConfigsAsync(type, name, changes, isDryRun, cancellationToken).ConfigureAwait(false);
-            ConfigOutput.Changed(type, name, changes, isDryRun);
+            ConfigOutput.Changed(type, name, changes, isDryRun, notSet: notSet);
         });
         return command;
     }

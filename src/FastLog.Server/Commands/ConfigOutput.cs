@@ -57,14 +57,20 @@ internal static class ConfigOutput
             writer);
 
     public static void Changed(
-        ConfigResourceType type, string name, IReadOnlyList<ConfigChange> changes, bool isDryRun, TextWriter? writer = null)
+        ConfigResourceType type,
+        string name,
+        IReadOnlyList<ConfigChange> changes,
+        bool isDryRun,
+        TextWriter? writer = null,
+        IReadOnlyList<string>? notSet = null)
     {
         writer ??= Console.Out;
         var verb = isDryRun ? "could " : "";
         foreach (var change in changes)
         {
-            writer.WriteLine(change.Kind == ConfigChangeKind.Delete
-                ? $"{verb}delete {change.Name} of {Subject(type, name)}"
+            writer.WriteLine(notSet?.Contains(change.Name) == true
+                ? $"nothing to delete: {change.Name} is not set at run time for {Subject(type, name)}"
+                : change.Kind == ConfigChangeKind.Delete ? $"{verb}delete {change.Name} of {Subject(type, name)}"
                 : $"{verb}set {change.Name}={ShownValue(change)} of {Subject(type, name)}");
         }
     }

@@ -76,7 +76,7 @@ internal static class HistoryCommand
             string?[] details =
             [
                 one.Topic is null ? null : $"topic {one.Topic}",
-                .. one.Details,
+                .. one.Details.Select(ConfigAmounts.ShowInDetail),
                 one.Count > 1 ? $"{one.Count} times since {Show(one.FirstTimeMs)}" : null,
             ];
             table.Row(

@@ -26,6 +26,11 @@ public sealed class MistakeTests(RunningConsole console) : IClassFixture<Running
     [InlineData("POST topics/t/records/0/0/resend?to=_schemas", "{}", "is internal")]
     [InlineData("POST users", "{'user':'carol ','password':'p'}", "ends with a space")]
     [InlineData("PUT quotas", "{'entity':{'user':' a'},'key':'producer_byte_rate','value':1}", "with a space")]
+    [InlineData("PUT quotas", "{'entity':{'user':'a'},'key':'producer_byte_rate','value':'1M'}", "a rate such as")]
+    [InlineData("PUT quotas", "{'entity':{'user':'a'},'key':'producer_byte_rate','value':''}", "is not a number")]
+    [InlineData("PUT quotas", "{'entity':{'user':'a'},'key':'producer_byte_rate'}", "lacks 'value'")]
+    [InlineData("POST topics", "{'name':'t','configs':{'retention.ms':'1 GiB'}}", "a time such as 7d")]
+    [InlineData("POST client-metrics/subscriptions?name=s", "{}", "needs a config")]
     [InlineData("GET reassignments/plan?plan=undo", null, "The way back is not known")]
     public async Task A_refusal_speaks_of_the_fields(string request, string? body, string reason)
     {

@@ -1,3 +1,4 @@
+using FastLog.Configs;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
@@ -9,6 +10,7 @@ namespace FastLog.Metadata.Tests.Control;
 public sealed class ChangeDescriberTests
 {
     private readonly TestCluster _cluster = new(brokers: 3);
+    private BrokerConfig _file = FileWith();
 
     [Fact]
     public void No_secret_of_a_config_a_token_or_a_mirror_is_described()
@@ -66,17 +68,63 @@ public sealed class ChangeDescriberTests
     public void The_plan_of_automatic_balancing_is_described_only_when_a_client_changes_it()
     {
         var plan = new ConfigRecord { ResourceType = 4, ResourceName = "", Name = "auto.balance.plan", Value = null };
-        var ofClient = new ChangeDescriber(_cluster.Image, new("User:ann", "10.0.0.1", "admin"));
+        var ofClient = new ChangeDescriber(_cluster.Image, new("User:ann", "10.0.0.1", "admin"), _file);
 
         Assert.Equal(
             ["auto.balance.plan deleted"], Assert.Single(ofClient.Describe([RecordVersions.Versioned(plan)])).Details);
         Assert.Empty(Make(plan));
     }
 
+    [Fact]
+    public void A_first_override_names_the_value_that_was_inherited_and_where_from()
+    {
+        Assert.Equal("retention.ms=1 (was 604800000, by default)", OfNewTopic("a"));
+
+        _file = FileWith("log.retention.hours=1");
+        Assert.Equal("retention.ms=1 (was 3600000, from the file of broker 1)", OfNewTopic("b"));
+        Assert.Equal(
+            "log.retention.ms=30 (was 3600000, from the file of broker 1)", Set(4, "", "log.retention.ms", "30"));
+        Assert.Equal("retention.ms=1 (was 30, from all brokers)", OfNewTopic("c"));
+        Assert.Equal("log.retention.ms=20 (was 30, from all brokers)", Set(4, "3", "log.retention.ms", "20"));
+        Assert.Equal("retention.ms=1 (was 30, from all brokers, or 20, from broker 3)", OfNewTopic("d"));
+
+        Assert.Equal("retention.ms=2 (was 1)", Set(2, "d", "retention.ms", "2"));
+        Assert.Equal("delete.topic.enable=false (was true, by default)", Set(2, "d", "delete.topic.enable", "false"));
+        Assert.Equal(
+            "share.delivery.count.limit=3 (was 5, by default)", Set(32, "g", "share.delivery.count.limit", "3"));
+        Assert.Equal("interval.ms=500", Set(16, "new", "interval.ms", "500"));
+    }
+
+    [Fact]
+    public void A_dedicated_controller_does_not_take_its_file_for_that_of_the_brokers()
+    {
+        _file = FileWith(
+            "process.roles=controller",
+            "listeners=CONTROLLER://127.0.0.1:9093",
+            "controller.listener.names=CONTROLLER",
+            "controller.quorum.voters=1@127.0.0.1:9093",
+            "log.retention.hours=1");
+
+        Assert.Equal("retention.ms=1 (was 604800000, by default, unless a broker's file sets it)", OfNewTopic("a"));
+    }
+
+    private static BrokerConfig FileWith(params string[] properties) =>
+        BrokerConfig.Parse(ServerProperties.Empty.With(["node.id=1", .. properties]), "localhost").Config;
+
+    private string OfNewTopic(string name)
+    {
+        _cluster.Create(new NewTopic { Name = name, Assignments = [new(0, [1])] });
+        return Set(2, name, "retention.ms", "1");
+    }
+
+    private string Set(sbyte type, string name, string key, string value) =>
+        Assert.Single(Make(new ConfigRecord { ResourceType = type, ResourceName = name, Name = key, Value = value }))
+            .Split(": ", 2)[1];
+
     private List<string> Make(params IMetadataRecord[] records)
     {
         var versioned = records.Select(RecordVersions.Versioned).ToList();
-        var changes = new ChangeDescriber(_cluster.Image, Author.OfNode("test")).Describe(versioned);
+        var changes = new ChangeDescriber(_cluster.Image, Author.OfNode("test"), _file).Describe(versioned);
         _cluster.Apply(versioned);
         return changes.ConvertAll(
             one => $"{one.Kind} {one.ResourceType} {one.Resource}: {string.Join("; ", one.Details)}");

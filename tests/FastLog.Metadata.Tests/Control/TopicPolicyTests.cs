@@ -1,6 +1,7 @@
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
+using FastLog.Protocol.Messages;
 
 namespace FastLog.Metadata.Tests.Control;
 
@@ -53,6 +54,49 @@ public sealed class TopicPolicyTests
             + @"max.retention.bytes=9 name.pattern=shop\..+ exempt.pattern=.*-repartition");
 
         Assert.Equal(ErrorCode.None, _cluster.Create(Topic(name, partitions, replicas, configs)).Error);
+    }
+
+    [Theory]
+    [InlineData("name", "[a-z]+")]
+    [InlineData("name", @"[a-z]+\.[a-z.-]+")]
+    [InlineData("name", "team[a-zA-Z0-9._-]*")]
+    [InlineData("name", "team-[a-z]")]
+    [InlineData("name", "[a-z].*")]
+    [InlineData("exempt", "tmp-[0-9]{4}")]
+    public void A_pattern_whose_brackets_Kafkas_tool_has_removed_is_refused(string rule, string pattern)
+    {
+        var sent = string.Concat(pattern.Where(letter => letter is not ('[' or ']')));
+
+        var result = Alter(ConfigResource.AllBrokers, $"topic.rules.{rule}.pattern={sent}");
+
+        Assert.Equal(ErrorCode.InvalidConfig, result.Error);
+        Assert.Contains("--add-config-file", result.Message, StringComparison.Ordinal);
+        SetRules($"{rule}.pattern={pattern}");
+    }
+
+    [Theory]
+    [InlineData("data-zone-.*", "data-zone-1")]
+    [InlineData(@"team-a\-z", "team-a-z")]
+    [InlineData(@"\w+", "orders")]
+    public void A_pattern_that_needs_no_brackets_is_taken(string pattern, string topic)
+    {
+        SetRules($"name.pattern={pattern}");
+
+        Assert.Equal(ErrorCode.None, _cluster.Create(Topic(topic, 1, 3, "")).Error);
+    }
+
+    [Fact]
+    public void A_stored_pattern_without_its_brackets_stays_in_force_and_its_refusals_say_what_is_wrong()
+    {
+        var stored = new ConfigRecord { ResourceType = 4, ResourceName = "", Value = "a-z+" };
+        stored.Name = "topic.rules.name.pattern";
+        _cluster.Apply([RecordVersions.Versioned(stored)]);
+        SetRules("max.partitions=4");
+
+        var result = _cluster.Create(Topic("orders", 1, 3, ""));
+
+        Assert.Equal(ErrorCode.PolicyViolation, result.Error);
+        Assert.Matches(@"name\.pattern=a-z\+: .* without square brackets.*pattern=\[a-z\]\+'", result.Message);
     }
 
     [Fact]

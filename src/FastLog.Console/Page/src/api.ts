@@ -58,10 +58,19 @@ export async function* stream<T>(url: string, signal: AbortSignal): AsyncGenerat
   }
 }
 
-/** Reads now, after every change, and periodically while the tab is visible. The last data stays in the meantime. */
-export function usePolled<T>(key: string, read: (signal: AbortSignal, last?: T) => Promise<T>, periodMs = 5000) {
-  const [answer, setAnswer] = useState<Answer<T>>({});
+/**
+ * Reads now, after every change, and periodically while the tab is visible. The last data stays in the meantime, unless
+ * `subject` has changed: the answer to one question must not stand under another.
+ */
+export function usePolled<T>(
+  key: string,
+  read: (signal: AbortSignal, last?: T) => Promise<T>,
+  periodMs = 5000,
+  subject = "",
+): Answer<T> {
+  const [answer, setAnswer] = useState<Answer<T> & { subject?: string }>({});
   const last = useRef<T | undefined>(undefined);
+  if (answer.subject !== subject) last.current = undefined;
   useEffect(() => {
     let timer = 0;
     let reading = new AbortController();
@@ -78,7 +87,7 @@ export function usePolled<T>(key: string, read: (signal: AbortSignal, last?: T) 
       );
       if (signal.aborted) return;
       last.current = next.data;
-      setAnswer(next);
+      setAnswer({ ...next, subject });
       if (periodMs) timer = setTimeout(pollIfVisible, nextMs);
     }
     const pollIfVisible = () => periodMs && !document.hidden && poll();
@@ -93,11 +102,17 @@ export function usePolled<T>(key: string, read: (signal: AbortSignal, last?: T) 
       removeEventListener("visibilitychange", pollIfVisible);
     };
   }, [key]);
-  return answer;
+  return answer.subject === subject ? answer : {};
 }
 
+/** Another page of a list is the same subject, so that its buttons stay and keep the focus. */
 export const useApi = <T>(path: string, query?: Query, periodMs?: number) =>
-  usePolled(apiUrl(path, query), (signal) => get<T>(path, query, signal), periodMs) as Answer<T>;
+  usePolled(
+    apiUrl(path, query),
+    (signal) => get<T>(path, query, signal),
+    periodMs,
+    apiUrl(path, { ...query, page: null }),
+  );
 
 export const lastHour = <T extends { atMs: number }>(samples: T[]) =>
   samples.filter((sample) => sample.atMs > samples.at(-1)!.atMs - 3_600_000);

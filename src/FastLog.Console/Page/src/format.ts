@@ -33,6 +33,9 @@ export const sentence = (text: string) =>
 export const duration = (ms: Figure) =>
   scaled(ms, Object.entries({ " ms": 1, " s": 1e3, " min": 6e4, " h": 36e5, " d": 864e5 }));
 
+/** How the number of a config is shown, if its name says that it is a time or a size. */
+export const unitOf = (key: string) => (key.endsWith(".ms") ? duration : key.endsWith(".bytes") ? bytes : null);
+
 /** Local time as 2026-12-24 18:30:00. */
 export const time = (ms: number) => (ms < 0 ? unknown : new Date(ms).toLocaleString("sv-SE"));
 

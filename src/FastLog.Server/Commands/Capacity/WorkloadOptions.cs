@@ -1,12 +1,10 @@
 using System.CommandLine;
-using System.Globalization;
-using System.Text.RegularExpressions;
 using FastLog.Operations;
 
 namespace FastLog.Server.Commands.Capacity;
 
 /// <summary>The options with which <c>cluster capacity</c> is asked how many machines a workload needs.</summary>
-internal sealed partial class WorkloadOptions
+internal sealed class WorkloadOptions
 {
     private const int CountMax = 10_000;
 
@@ -67,7 +65,7 @@ internal sealed partial class WorkloadOptions
             ? throw new FormatException($"{option.Name} must be from {min} to {CountMax}")
             : count;
 
-    // The unit is required, because --rate of bench counts records. "Mb" is refused, since it may mean bits or bytes.
+    // The unit is required, because --rate of bench counts records.
     private static double? AmountOf(ParseResult parsed, Option<string?> option, bool isRate)
     {
         if (parsed.GetValue(option) is not { } text)
@@ -75,17 +73,8 @@ internal sealed partial class WorkloadOptions
             return null;
         }
 
-        var parts = Amount().Match(text).Groups;
-        var power = parts["prefix"].Success ? "KMGTP".IndexOf(char.ToUpperInvariant(parts["prefix"].Value[0])) + 1 : 0;
-        var bytes = parts[0].Success && (isRate || !parts["rate"].Success)
-            ? double.Parse(parts["number"].Value, CultureInfo.InvariantCulture)
-                * Math.Pow(parts["binary"].Success ? 1024 : 1000, power) / (parts["unit"].Value == "bit" ? 8 : 1)
-            : 0;
+        var bytes = Amounts.BytesOf(text, isRate);
         var examples = isRate ? "a rate above 0, such as 200MB/s, 1.5GiB/s or 25Gbit/s" : "a size above 0, such as 8TB";
         return bytes >= 1 ? bytes : throw new FormatException($"{option.Name} {text}: give {examples}");
     }
-
-    [GeneratedRegex(
-        @"\A(?<number>[0-9]{1,15}(?:\.[0-9]+)?) ?(?:(?<prefix>[kKMGTP])(?<binary>i)?)?(?<unit>B|bit)(?<rate>/s)?\z")]
-    private static partial Regex Amount();
 }

@@ -20,8 +20,9 @@ internal sealed record ClusterFacts(Attendance Attendance)
     /// <summary>What the brokers that answer say of themselves.</summary>
     public IReadOnlyList<BrokerFacts> Brokers { get; init; } = [];
 
-    /// <summary>The configs of one broker.</summary>
-    public IReadOnlyList<ConfigEntry> Configs { get; init; } = [];
+    /// <summary>The configs of at least one broker, by its id.</summary>
+    public IReadOnlyDictionary<int, IReadOnlyList<ConfigEntry>> Configs { get; init; } =
+        new Dictionary<int, IReadOnlyList<ConfigEntry>>();
 
     /// <summary>The checks that depend on no other: those of mirrors, tables, groups and unanswered questions.
     /// </summary>

@@ -43,7 +43,7 @@ internal static class ClusterVerdict
             .. facts.Checks,
             .. brokers.SelectMany(broker => LimitChecks.Of(broker, ailments)),
             .. facts.Partitions is { } topics && !attendance.IsStale ? CopyChecks.OfTopics(replicasCount, topics) : [],
-            .. CopyChecks.OfNewTopics(replicasCount, facts.Configs),
+            .. CopyChecks.OfNewTopics(replicasCount, facts.Configs, attendance.Quorum?.LeaderId),
         ];
         return CheckReport.Of(InOrder([.. BacklogCheck.WithoutDenied(checks)], lost));
     }

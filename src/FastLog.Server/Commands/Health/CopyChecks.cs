@@ -1,5 +1,7 @@
+using System.Globalization;
 using FastLog.Client;
 using FastLog.Cluster.Health;
+using FastLog.Operations;
 using FastLog.Operations.Moves;
 
 namespace FastLog.Server.Commands.Health;
@@ -43,21 +45,42 @@ internal static class CopyChecks
     }
 
     /// <param name="replicasCount">How many replicas the cluster would give a topic if nobody chose.</param>
-    /// <param name="configs">The configs of one broker.</param>
-    public static IEnumerable<HealthCheck> OfNewTopics(int replicasCount, IEnumerable<ConfigEntry> configs) =>
-        replicasCount >= MoreCopies.UsualReplicasCount
-        && configs.Any(config => config is { Name: "default.replication.factor", Value: "1" })
-            ?
-            [
-                new HealthCheck(
-                    "new-topics",
-                    HealthStatus.Ok,
-                    $"new topics get one replica although the brokers could keep {replicasCount}, so one stopped "
-                        + "broker takes them offline",
-                    $"Set default.replication.factor={replicasCount} on all nodes, or create topics with "
-                        + $"--replication-factor {replicasCount}."),
-            ]
-            : [];
+    /// <param name="brokers">The configs of brokers, by their ids.</param>
+    /// <param name="activeId">The active controller, if it is known.</param>
+    public static IEnumerable<HealthCheck> OfNewTopics(
+        int replicasCount, IReadOnlyDictionary<int, IReadOnlyList<ConfigEntry>> brokers, int? activeId)
+    {
+        // Kafka's controller goes by its own file. FastLog's does if that has a value, and otherwise by the highest in
+        // the files of FastLog's brokers. A broker of Kafka has a say only in the topics that it creates itself.
+        var active = activeId is { } id ? brokers.GetValueOrDefault(id) : null;
+        var chosen = (active is null ? null : FactorOf(active))
+            ?? brokers.Values.Where(RulesInForce.AreKnownTo).Max(FactorOf);
+        var others = brokers.Where(one => !RulesInForce.AreKnownTo(one.Value) && FactorOf(one.Value) == 1)
+            .Select(one => one.Key).Order().ToList();
+        var which = chosen == 1 ? "new topics"
+            : others.Count == 0 ? null
+            : $"topics that broker(s) {string.Join(", ", others)} create automatically"
+                + (active is null ? ", and all new ones if the active controller runs Kafka," : "");
+        if (which is not null && replicasCount >= MoreCopies.UsualReplicasCount)
+        {
+            yield return new HealthCheck(
+                "new-topics",
+                HealthStatus.Ok,
+                $"{which} get one replica although the brokers could keep {replicasCount}, so one stopped broker "
+                    + "takes them offline",
+                $"Set default.replication.factor={replicasCount} on all nodes, or create topics with "
+                    + $"--replication-factor {replicasCount}.");
+        }
+    }
+
+    /// <summary>The replication factor that a broker gives new topics; null if it leaves that to the controller.
+    /// </summary>
+    public static int? FactorOf(IReadOnlyList<ConfigEntry> configs) =>
+        configs.FirstOrDefault(config => config.Name == "default.replication.factor") is { } factor
+        && (factor.Source != ConfigSource.Default || !RulesInForce.AreKnownTo(configs))
+        && int.TryParse(factor.Value, CultureInfo.InvariantCulture, out var count)
+            ? count
+            : null;
 
     private static int CopiesOf(PartitionState state) => state.Partition.Replicas.Count - state.AddingReplicas.Count;
 }

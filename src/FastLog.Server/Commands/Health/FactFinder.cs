@@ -23,10 +23,8 @@ internal sealed class FactFinder(AdminClient admin, Attendance attendance, Cance
         var facts = new ClusterFacts(attendance)
         {
             Brokers = brokers,
-            Configs = brokers.FirstOrDefault(broker => broker.Failure is null) is { Id: var id }
-                ? await TryAsync(admin.DescribeConfigsAsync(ConfigResourceType.Broker, $"{id}", cancellationToken))
-                    .ConfigureAwait(false) ?? []
-                : [],
+            Configs = await ReadConfigsAsync([.. brokers.Where(one => one.Failure is null).Select(one => one.Id)])
+                .ConfigureAwait(false),
         };
         facts = attendance.IsStale
             ? facts with { Partitions = await AskAsync("partitions", ReadLastPartitionsAsync()).ConfigureAwait(false) }
@@ -72,7 +70,7 @@ internal sealed class FactFinder(AdminClient admin, Attendance attendance, Cance
             }
         }
 
-        if (DeadLetterChecks.Apply(facts.Configs))
+        if (facts.Configs.Values.Any(DeadLetterChecks.Apply))
         {
             var unsigned = await TryAsync(admin.ListGroupsWithoutAuthorAsync(cancellationToken)).ConfigureAwait(false);
             checks.AddRange(DeadLetterChecks.Of(unsigned));
@@ -81,6 +79,30 @@ internal sealed class FactFinder(AdminClient admin, Attendance attendance, Cance
         var groups = GroupChecks.ReadAsync(admin, cancellationToken);
         checks.AddRange(await AskAsync(GroupChecks.Name, groups).ConfigureAwait(false) ?? []);
         return facts with { Checks = checks };
+    }
+
+    // The answers are large, so all brokers are asked only if new topics may get a single replica.
+    private async Task<Dictionary<int, IReadOnlyList<ConfigEntry>>> ReadConfigsAsync(List<int> ids)
+    {
+        Dictionary<int, IReadOnlyList<ConfigEntry>> configs = [];
+        await AddAsync([.. ids.Where(id => id == ids[0] || id == attendance.Quorum?.LeaderId)]).ConfigureAwait(false);
+        if (configs.Values.Any(one => CopyChecks.FactorOf(one) == 1))
+        {
+            await AddAsync([.. ids.Except(configs.Keys)]).ConfigureAwait(false);
+        }
+
+        return configs;
+
+        async Task AddAsync(List<int> asked)
+        {
+            var answers = await Task.WhenAll(asked.Select(id => TryAsync(
+                admin.DescribeConfigsAsync(ConfigResourceType.Broker, $"{id}", cancellationToken))))
+                .ConfigureAwait(false);
+            foreach (var (id, answer) in asked.Zip(answers).Where(one => one.Second is not null))
+            {
+                configs[id] = answer!;
+            }
+        }
     }
 
     private async Task<BrokerFacts> ReadBrokerAsync(int id)

@@ -1,6 +1,8 @@
 using System.CommandLine;
+using System.Globalization;
 using FastLog.Client;
 using FastLog.Configs;
+using FastLog.Operations;
 using FastLog.Operations.Mirrors;
 using FastLog.Protocol;
 
@@ -38,8 +40,24 @@ internal sealed class MirrorOptions(bool needsSource)
         "The replication factor of new mirrored topics. Default: 3, or the source's if that is higher, "
         + "limited to the number of brokers.");
 
-    private readonly Option<long?> _throttle =
-        Of<long?>("--throttle", "BYTES", "Copy at most this many bytes per second to each broker; 0 for no limit.");
+    private readonly Option<long?> _throttle = new("--throttle")
+    {
+        Description = "Copy at most this many bytes per second to each broker, such as 50MB/s; 0 for no limit.",
+        HelpName = "BYTES",
+        CustomParser = result =>
+        {
+            var text = result.Tokens[0].Value;
+            var bytes = long.TryParse(text, CultureInfo.InvariantCulture, out var number)
+                ? number
+                : Amounts.WholeBytesOf(text, isRate: true);
+            if (bytes is null)
+            {
+                result.AddError($"--throttle {text}: not a number of bytes, or a rate such as 50MB/s");
+            }
+
+            return bytes;
+        },
+    };
 
     private readonly Option<bool?> _topicConfigs = Of<bool?>(
         "--topic-configs", "true|false", "Whether to mirror topic configs: true (the default) or false.");
@@ -104,7 +122,7 @@ internal sealed class MirrorOptions(bool needsSource)
 
     private static KeyValuePair<string, string> ConfigOf(string text)
     {
-        var config = KeyValueText.Parse(text, "--config");
+        var config = KeyValueText.ParseConfig(text, "--config");
         var refusal = TopicConfigDefinitions.Catalog.Find(config.Key) is not { } key ? "topics have no such key"
             : config.Value.Length > 0 ? key.WhyRefused(config.Value)
             : null;

@@ -46,12 +46,15 @@ internal sealed class MoveOptions
         CustomParser = result =>
         {
             var text = result.Tokens[0].Value;
-            if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var bytes) && bytes > 0)
+            var bytes = long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+                ? number
+                : Amounts.WholeBytesOf(text, isRate: true);
+            if (bytes > 0)
             {
                 return bytes;
             }
 
-            result.AddError($"--throttle {text}: not a number of bytes above 0");
+            result.AddError($"--throttle {text}: not a number of bytes above 0, or a rate such as 50MB/s");
             return null;
         },
     };

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using FastLog.Operations;
 
 namespace FastLog.Server.Commands.Quotas;
@@ -48,7 +47,7 @@ internal static class QuotaCommand
         return Change(
             new Command("set", "Set quotas. They take effect at once and survive a restart.") { pairs },
             parsed => parsed.GetRequiredValue(pairs).Select(text => KeyValueText.Parse(text, "set")).ToDictionary(
-                pair => pair.Key, pair => (double?)ParseValue(pair.Key, pair.Value), StringComparer.Ordinal));
+                pair => pair.Key, pair => (double?)ConfigAmounts.ToLimit(pair.Key, pair.Value), StringComparer.Ordinal));
     }
 
     private static Command Delete()
@@ -86,9 +85,4 @@ internal static class QuotaCommand
         });
         return command;
     }
-
-    private static double ParseValue(string key, string text) =>
-        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value)
-            ? value
-            : throw new FormatException($"cannot set {key}: '{text}' is not a number");
 }

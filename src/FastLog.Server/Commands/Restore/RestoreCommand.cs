@@ -169,7 +169,7 @@ internal sealed class RestoreCommand
         Topics = parsed.GetValue(_topics) is [_, ..] patterns ? new TopicPattern(patterns) : null,
         ReplicationFactorMax = parsed.GetValue(_replicationFactor) ?? short.MaxValue,
         TopicConfigs =
-            [.. parsed.GetValue(_topicConfigs)!.Select(text => KeyValueText.Parse(text, _topicConfigs.Name))],
+            [.. parsed.GetValue(_topicConfigs)!.Select(text => KeyValueText.ParseConfig(text, _topicConfigs.Name))],
         SkipsDamage = parsed.GetValue(_skipDamage),
     };
 

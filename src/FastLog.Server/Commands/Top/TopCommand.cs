@@ -1,7 +1,9 @@
 using System.CommandLine;
+using System.Text;
 using FastLog.Client;
 using FastLog.Operations.Usage;
 using FastLog.Server.Commands.Output;
+using FastLog.Server.Commands.Schemas;
 
 namespace FastLog.Server.Commands.Top;
 
@@ -42,16 +44,26 @@ internal static class TopCommand
             HelpName = "COUNT",
             DefaultValueFactory = _ => 20,
         };
+        var decode = new Option<bool>("--decode")
+        {
+            Description = "With --by key: show keys that name a schema as JSON.",
+        };
         var json = ClientCommand.Json();
         var command = new Command(
             "top", "Show which topics, partitions, users, clients or keys cause the load now.")
         {
-            by, sort, topic, partition, user, seconds, limit, ClientCommand.BootstrapServer(), json,
+            by, sort, topic, partition, user, seconds, limit, decode, RegistryOption.Create(),
+            ClientCommand.BootstrapServer(), json,
         };
         command.SetRun(async (parsed, cancellationToken) =>
         {
             var order = Enum.Parse<UsageOrder>(parsed.GetValue(sort)!, ignoreCase: true);
             var rowsMax = RowsMaxOf(parsed.GetValue(limit));
+            if (parsed.GetValue(decode) ? parsed.GetValue(by) != ByKey : parsed.Given(RegistryOption.Name) is not null)
+            {
+                throw new FormatException($"--decode requires --by key, and {RegistryOption.Name} requires --decode");
+            }
+
             await using var admin = ClientCommand.Connect(parsed);
             if (parsed.GetValue(by) == ByKey)
             {
@@ -67,7 +79,13 @@ internal static class TopCommand
                     BootstrapServers = client.BootstrapServers,
                     Security = client.Security,
                 };
-                var sample = await KeySample.ReadAsync(admin, options, new(name, index), order, cancellationToken)
+                using var schemas = parsed.GetValue(decode)
+                    ? new RecordDecoder(RegistryOption.Connect(parsed), leavesKeys: false, cancellationToken)
+                    : null;
+                var decoder = schemas is null ? null : new KeyDecoder(record =>
+                    schemas.Decode(name, index, record, isKey: true) is { } key ? Encoding.UTF8.GetString(key) : null);
+                var sample = await KeySample
+                    .ReadAsync(admin, options, new(name, index), order, decoder, cancellationToken)
                     .ConfigureAwait(false);
                 CommandOutput.Write(
                     sample with { Keys = [.. sample.Keys.Take(rowsMax)] }, parsed.GetValue(json), TopOutput.WriteKeys);

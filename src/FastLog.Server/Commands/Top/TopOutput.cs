@@ -80,7 +80,9 @@ internal static class TopOutput
             .Number("OF-BYTES");
         foreach (var key in sample.Keys)
         {
-            var name = key.Key switch { null => "(no key)", "" => "(empty)", var text => text };
+            var name = key.Readable is not null
+                ? $"{key.Readable} ({key.Format})"
+                : key.Key switch { null => "(no key)", "" => "(empty)", var text => text };
             table.Row(
                 name, key.Records, Share(key.Records, sample.Records), ByteSize.Show(key.Bytes),
                 Share(key.Bytes, sample.Bytes));

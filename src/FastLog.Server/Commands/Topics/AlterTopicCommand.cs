@@ -19,7 +19,7 @@ internal static class AlterTopicCommand
         };
         var set = new Option<string[]>("--config", "-c")
         {
-            Description = "A config to set, such as retention.ms=60000; may be repeated.",
+            Description = "A config to set, such as retention.ms=7d; may be repeated.",
             HelpName = "key=value",
         };
         var deleted = new Option<string[]>("--delete-config")
@@ -36,7 +36,7 @@ internal static class AlterTopicCommand
         {
             ConfigChange[] changes =
             [
-                .. parsed.GetValue(set)!.Select(text => KeyValueText.Parse(text, set.Name))
+                .. parsed.GetValue(set)!.Select(text => KeyValueText.ParseConfig(text, set.Name))
                     .Select(pair => new ConfigChange(pair.Key, ConfigChangeKind.Set, pair.Value)),
                 .. parsed.GetValue(deleted)!.Select(key => new ConfigChange(key, ConfigChangeKind.Delete, null)),
             ];
@@ -54,12 +54,15 @@ internal static class AlterTopicCommand
             {
                 // The change takes two requests. Both are checked first, so that a mistake changes nothing.
                 await RequestAsync(topic, validateOnly: true).ConfigureAwait(false);
+                var notSet = await ConfigOverrides
+                    .FindNotSetAsync(admin, ConfigResourceType.Topic, topic, changes, cancellationToken)
+                    .ConfigureAwait(false);
                 if (!isDryRun)
                 {
                     await RequestAsync(topic, validateOnly: false).ConfigureAwait(false);
                 }
 
-                ConfigOutput.Changed(ConfigResourceType.Topic, topic, changes, isDryRun);
+                ConfigOutput.Changed(ConfigResourceType.Topic, topic, changes, isDryRun, notSet: notSet);
                 if (changes.Length > 0 && mirrors.TryGetValue(topic, out var mirror))
                 {
                     Notices.Tell(

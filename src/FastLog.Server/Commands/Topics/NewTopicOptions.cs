@@ -30,7 +30,7 @@ internal sealed class NewTopicOptions
     private readonly Option<string[]> _configs = new("--config", "-c")
     {
         Description =
-            "A topic config that overrides the broker's default, such as retention.ms=60000; may be repeated.",
+            "A topic config that overrides the broker's default, such as retention.ms=7d; may be repeated.",
         HelpName = "key=value",
         DefaultValueFactory = _ => [],
     };
@@ -56,7 +56,8 @@ internal sealed class NewTopicOptions
     public NewTopic In(ParseResult parsed) => new(
         "", parsed.GetValue(_partitions) ?? BrokersDefault, parsed.GetValue(_replicationFactor) ?? BrokersDefault)
     {
-        Configs = parsed.GetValue(_configs)!.Select(text => KeyValueText.Parse(text, "--config")).ToDictionary(),
+        Configs = parsed.GetValue(_configs)!.Select(text => KeyValueText.ParseConfig(text, "--config"))
+            .ToDictionary(),
         Replicas = ReplicaAssignment.Parse(parsed.GetValue(_assignment)),
     };
 }

@@ -20,33 +20,36 @@ internal static class RulesCommand
         command.SetRun(async (parsed, cancellationToken) =>
         {
             await using var admin = ClientCommand.Connect(parsed);
+            var (configs, note) = await RulesInForce.ReadAsync(admin, cancellationToken).ConfigureAwait(false);
             var rules =
-                from config in await RulesInForce.ReadAsync(admin, cancellationToken).ConfigureAwait(false)
+                from config in configs
                 let key = BrokerConfigDefinitions.Find(config.Name)
                 select new Rule(config.Name, config.Value, config.Value != key?.Default, key?.Documentation);
-            CommandOutput.Write(new RulesDocument([.. rules]), parsed.GetValue(json), WriteForPeople);
+            CommandOutput.Write(new RulesDocument([.. rules], note), parsed.GetValue(json), WriteForPeople);
         });
         return command;
     }
 
     private static void WriteForPeople(RulesDocument document, TextWriter writer)
     {
-        if (document.Rules.Count == 0)
-        {
-            writer.WriteLine("this cluster enforces no rules: it runs Kafka or an earlier FastLog");
-            return;
-        }
-
         var table = new TextTable().Text("RULE").Text("VALUE").Text("MEANING");
         foreach (var rule in document.Rules)
         {
             table.Row(rule.Name, rule.IsSet ? rule.Value : null, rule.Description);
         }
 
-        table.WriteTo(writer);
+        if (document.Rules.Count > 0)
+        {
+            table.WriteTo(writer);
+        }
+
+        if (document.Note is { } note)
+        {
+            writer.WriteLine(ShownText.Of(note));
+        }
     }
 
     internal sealed record Rule(string Name, string? Value, bool IsSet, string? Description);
 
-    internal sealed record RulesDocument(IReadOnlyList<Rule> Rules);
+    internal sealed record RulesDocument(IReadOnlyList<Rule> Rules, string? Note);
 }

@@ -46,16 +46,6 @@ public sealed class ClusterHealthTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Three_brokers_that_make_topics_of_one_replica_say_so()
-    {
-        Assert.Equal(HealthStatus.Ok, Assert.Single(CopyChecks.OfNewTopics(3, [FactorOf("1")])).Status);
-        Assert.Empty(CopyChecks.OfNewTopics(2, [FactorOf("1")]));
-        Assert.Empty(CopyChecks.OfNewTopics(3, [FactorOf("3")]));
-
-        static ConfigEntry FactorOf(string value) => new("default.replication.factor", value, default, true, false);
-    }
-
-    [Fact]
     public async Task The_events_of_a_controller_outlive_it()
     {
         await using var admin = new AdminClient(Options);

@@ -121,7 +121,7 @@ public sealed class TopTests
     {
         await using var admin = new AdminClient(client);
         var options = new ConsumerOptions { BootstrapServers = client.BootstrapServers, Security = client.Security };
-        return await KeySample.ReadAsync(admin, options, new(topic, 0), UsageOrder.Bytes, Wait.Timeout());
+        return await KeySample.ReadAsync(admin, options, new(topic, 0), UsageOrder.Bytes, null, Wait.Timeout());
     }
 
     private static async Task ProduceAsync(ClientOptions client, string topic, string?[] keys)

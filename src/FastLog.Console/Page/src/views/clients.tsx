@@ -38,8 +38,8 @@ export const Transactions = () => (
 );
 
 async function subscribe({ name, ...configs }: Values) {
-  await send("PATCH", "configs/client-metrics", configs, { name });
-  return `Saved ${name}.`;
+  await send("POST", "client-metrics/subscriptions", configs, { name: name.trim() });
+  return `Added ${name.trim()}.`;
 }
 
 async function unsubscribe(name: string) {
@@ -59,7 +59,7 @@ export const ClientMetrics = () => (
           required
           hint="Prefixes of metric names, separated by commas; * for all."
         />
-        <Field label="Interval in ms" name="interval.ms" type="number" initial={30_000} required />
+        <Field label="Interval" name="interval.ms" initial="30 s" required hint="Such as 30 s or 5 min." />
       </Action>
     </Heading>
     <Tabs tabs={{ Metrics: <Metrics />, Subscriptions: <Subscriptions /> }} />

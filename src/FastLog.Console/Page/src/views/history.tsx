@@ -49,7 +49,7 @@ export function History() {
       <List<Change>
         path="changes"
         label="changes"
-        query={{ type, resource, user }}
+        query={{ type, resource, user, units: true }}
         empty="No changes of what you may describe."
         columns={[
           ["Time", When],

@@ -1,4 +1,5 @@
-import { send } from "../api";
+import { useContext } from "preact/hooks";
+import { send, SessionContext } from "../api";
 import { bytes, count } from "../format";
 import { Action, Field, type Values } from "../parts/forms";
 import { Badge, Heading, Tabs } from "../parts/layout";
@@ -31,6 +32,13 @@ const NewPassword = () => (
   <Field label="Password" name="password" type="password" autocomplete="new-password" required />
 );
 
+const IfItIsYou = ({ name }: { name: string }) =>
+  useContext(SessionContext).user === name ? (
+    <p class="notice warn">
+      This is you: you are logged in as {name}. If you used this password, your session ends within a minute.
+    </p>
+  ) : null;
+
 const Users = () => (
   <List<User>
     label="users"
@@ -56,6 +64,7 @@ const Users = () => (
               title={`New password for ${name}`}
               run={({ password }) => setPassword({ user: name, password })}
             >
+              <IfItIsYou name={name} />
               <NewPassword />
             </Action>
             <Action
@@ -65,6 +74,7 @@ const Users = () => (
               confirm={name}
               run={() => send("DELETE", "users", undefined, { name }).then(() => `Deleted ${name}.`)}
             >
+              <IfItIsYou name={name} />
               <p>The user can no longer log in. ACLs and quotas stay.</p>
             </Action>
           </>
@@ -142,7 +152,7 @@ const Acls = () => (
 async function setQuota({ key, value, ...names }: Values) {
   const parts = Object.entries(names).filter(([, name]) => name);
   const entity = Object.fromEntries(parts.map(([type, name]) => [type, name === "*" ? null : name]));
-  await send("PUT", "quotas", { entity, key, value: +value });
+  await send("PUT", "quotas", { entity, key, value });
   return `Set ${key}.`;
 }
 
@@ -167,7 +177,7 @@ const Quotas = () => (
         <Field label="IP address" name="ip" />
         <div class="pair">
           <Field label="Quota" name="key" options={limits.split(" ")} />
-          <Field label="Limit" name="value" type="number" min={0} step="any" required />
+          <Field label="Limit" name="value" required hint="A number, or a byte rate such as 1 MiB/s." />
         </div>
       </Action>
     }

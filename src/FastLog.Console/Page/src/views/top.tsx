@@ -1,6 +1,6 @@
 import { type Paged, useApi } from "../api";
 import { bytes, compact, count, duration, plural, rate } from "../format";
-import { Bar, Card, Heading, Loaded, Missing, Tabs } from "../parts/layout";
+import { Badge, Bar, Card, Heading, Loaded, Missing, Tabs } from "../parts/layout";
 import { type Column, Filter, PagedTable, Table } from "../parts/tables";
 import { here, link, route } from "../route";
 
@@ -12,7 +12,7 @@ type Row = Record<Figure | Moment | "errorsPerSecond", number | null> &
 
 type Usage = { rows: Paged<Row>; unknownBrokers: { brokerId: number; reason: string }[]; hidesOtherUsers: boolean };
 
-type Key = { key: string | null; records: number; bytes: number };
+type Key = Record<"key" | "readable" | "format", string | null> & { records: number; bytes: number };
 type Sample = { records: number; bytes: number; fromMs: number; toMs: number; keys: Key[] };
 
 const figure = (title: string, name: Figure, show: (value: number) => string): Column<Row> => [
@@ -125,6 +125,16 @@ function Rows({ by }: { by: string }) {
   );
 }
 
+function KeyText({ key, readable, format }: Key) {
+  if (!key) return <span class="muted">{key === null ? "no key" : "empty"}</span>;
+  return (
+    <>
+      {format && <Badge>{format}</Badge>}
+      {readable ?? key}
+    </>
+  );
+}
+
 const Keys = ({ topic, partition }: { topic: string; partition: string }) => (
   <Card title={`Heaviest keys of ${topic}-${partition}`}>
     <Loaded answer={useApi<Sample>("top/keys", { topic, partition, sort: route().query.sort }, 0)}>
@@ -135,7 +145,7 @@ const Keys = ({ topic, partition }: { topic: string; partition: string }) => (
             rows={sample.keys}
             empty="The partition has no records."
             columns={[
-              ["Key", ({ key }) => key || <span class="muted">{key === null ? "no key" : "empty"}</span>, "wrap"],
+              ["Key", KeyText, "wrap"],
               ["Records", (row) => count(row.records), "number"],
               ["Size", (row) => bytes(row.bytes), "number"],
               ["Share of bytes", (row) => <Bar share={row.bytes / sample.bytes} />],
