@@ -47,7 +47,9 @@ internal static class QuotaCommand
         return Change(
             new Command("set", "Set quotas. They take effect at once and survive a restart.") { pairs },
             parsed => parsed.GetRequiredValue(pairs).Select(text => KeyValueText.Parse(text, "set")).ToDictionary(
-                pair => pair.Key, pair => (double?)ConfigAmounts.ToLimit(pair.Key, pair.Value), StringComparer.Ordinal));
+                pair => pair.Key,
+                pair => (double?)ConfigAmounts.ToLimit(pair.Key, pair.Value),
+                StringComparer.Ordinal));
     }
 
     private static Command Delete()
