@@ -147,7 +147,11 @@ public sealed class ProtobufTests
     [InlineData("message A { int32 a = 1; int32 b = 1; }", "already in use")]
     [InlineData("message A { B b = 1; } message b {}", "the type B is not defined")]
     [InlineData("import '/etc/passwd';", "not among the schema's references")]
-    [InlineData("message A { int32 a = 1;", "ends too early")]
+    [InlineData("message A { int32 a = 1;", "ends too early: \"message A\" has no closing }")]
+    [InlineData("message A { enum E {", "ends too early: \"enum E\" has no closing }")]
+    [InlineData("message A { int32 a =", "ends too early, after \"int32 a =\"")]
+    [InlineData("message A {} }", "unexpected } after the end of \"message A\"")]
+    [InlineData("message A { ]", "unexpected ] at the start of \"message A\"")]
     public void An_invalid_file_is_refused(string text, string reason) =>
         Assert.Contains(reason, Refusal(() => Proto3(text)));
 

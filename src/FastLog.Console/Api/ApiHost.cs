@@ -51,6 +51,7 @@ internal sealed class ApiHost : IAsyncDisposable
         _application.Use(new ApiGate(node, sessions, logger).ServeAsync);
         _application.Use(StrictChanges.CheckAsync);
         _application.Use(QueryParameters.CheckAsync);
+        _application.Use(ControllerGate.CheckAsync);
         _application.MapOpenApi("/api").AllowAnonymous();
         if (node.Config.SignOn is { } signOn)
         {

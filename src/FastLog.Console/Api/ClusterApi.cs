@@ -71,11 +71,24 @@ internal static class ClusterApi
     public static async Task<Freshness> FreshnessAsync(Session session) =>
         LostQuorum.Of(await session.AttendanceAsync()) is { } lost ? new(true, lost.Cause) : new(false, null);
 
-    /// <summary>Lists the recent events of the cluster, the newest first.</summary>
+    /// <summary>Lists the recent events of the cluster, the newest first. While no controller is active,
+    /// 'missing' says that only the brokers that answer have told their new ones.</summary>
     public static async Task<Paged<ClusterEvent>> EventsAsync(
-        Session session, [AsParameters] PageQuery query, CancellationToken cancellationToken) => query.Cut(
-            (await RecentEvents.ReadAsync(session.Admin, cancellationToken)).Reverse(),
-            one => $"{one.Kind} {one.Text}");
+        Session session, [AsParameters] PageQuery query, CancellationToken cancellationToken)
+    {
+        var attendance = await session.AttendanceAsync();
+        List<int> asked = [.. attendance.Answers.Select(answer => answer.NodeId).OfType<int>().Distinct().Order()];
+        // A request that waits for the lost controller may hold up the session's connections.
+        await using var own = attendance.IsStale ? new AdminClient(session.Options) : null;
+        var events = await (own is null
+            ? RecentEvents.ReadAsync(session.Admin, cancellationToken)
+            : RecentEvents.ReadAsync(own, asked, cancellationToken));
+        var page = query.Cut(events.Reverse(), one => $"{one.Kind} {one.Text}");
+        return own is null ? page : page with
+        {
+            Missing = [$"No controller collects them now, so new events come only from {LostQuorum.NameOf(asked)}."],
+        };
+    }
 
     /// <summary>Gives this node's traffic and latencies of the last hour, one sample for five seconds.</summary>
     public static async Task<IReadOnlyList<TrafficSample>> TrafficAsync(

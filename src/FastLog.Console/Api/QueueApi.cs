@@ -4,6 +4,7 @@ using FastLog.Operations;
 using FastLog.Operations.Groups;
 using FastLog.WebConsole.Browsing;
 using FastLog.WebConsole.Sessions;
+using FastLog.WebConsole.Views;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -12,7 +13,11 @@ namespace FastLog.WebConsole.Api;
 
 /// <summary>A share group's dead letter topic; null when it has none. Letters in Kafka's format lack the record's
 /// headers, and often its key and value, so they cannot be sent again.</summary>
-internal sealed record DeadLetterSettings(string? Topic, bool KafkaFormat);
+internal sealed record DeadLetterSettings(string? Topic, bool KafkaFormat, LetterLog? Log = null);
+
+/// <summary>What a dead letter topic holds now, of all groups. 'start' changes when records are removed or the topic is
+/// replaced. 'end' is the cursor from which on a search finds only the records that come later.</summary>
+internal sealed record LetterLog(long Records, string Start, string? End);
 
 /// <summary>A record of the dead letter topic.</summary>
 internal sealed record LetterRequest(int Partition, long Offset);
@@ -29,15 +34,14 @@ internal static class QueueApi
         api.MapPost("/group/dead-letters", SendAgainAsync).AddEndpointFilter(RecordApi.BoundAsync);
     }
 
-    /// <summary>Names a share group's dead letter topic.</summary>
+    /// <summary>Names a share group's dead letter topic. 'log' is null while its offsets cannot be read.</summary>
     public static async Task<DeadLetterSettings> DescribeAsync(Session session, string id)
     {
-        var configs = await session.Admin.DescribeConfigsAsync(ConfigResourceType.Group, id, session.Ended);
-        var (own, kafkas) = (TopicIn(GroupConfig.DeadLetterTopicKey), TopicIn(DeadLetterQueue.TopicKey));
-        return new(own ?? kafkas, KafkaFormat: own is null && kafkas is not null);
-
-        string? TopicIn(string key) =>
-            configs.FirstOrDefault(entry => entry.Name == key)?.Value?.Trim() is { Length: > 0 } topic ? topic : null;
+        var settings = await ReadSettingsAsync(session, id);
+        return settings.Topic is not { } topic ? settings : settings with
+        {
+            Log = await Optional.ReadAsync(token => ReadLogAsync(session.Admin, topic, token), session.Ended),
+        };
     }
 
     /// <summary>Writes dead letters to the partitions that they came from, in the order given. They stay in the dead
@@ -50,7 +54,7 @@ internal static class QueueApi
                 && letters.All(letter => letter is { Partition: >= 0, Offset: >= 0 }),
             $"A request must list from 1 to {RecordQuery.LimitMax} dead letters to resend, "
             + "each by its partition and offset.");
-        var (topic, isKafkaFormat) = await DescribeAsync(session, id);
+        var (topic, isKafkaFormat, _) = await ReadSettingsAsync(session, id);
         ApiException.Require(topic is not null, $"Group {id} has no dead letter topic.");
         ApiException.Require(
             !isKafkaFormat, "Dead letters in Kafka's format are not whole records. Send the original records again.");
@@ -78,5 +82,28 @@ internal static class QueueApi
         }
 
         return outcomes;
+    }
+
+    private static async Task<DeadLetterSettings> ReadSettingsAsync(Session session, string id)
+    {
+        var configs = await session.Admin.DescribeConfigsAsync(ConfigResourceType.Group, id, session.Ended);
+        var (own, kafkas) = (TopicIn(GroupConfig.DeadLetterTopicKey), TopicIn(DeadLetterQueue.TopicKey));
+        return new(own ?? kafkas, KafkaFormat: own is null && kafkas is not null);
+
+        string? TopicIn(string key) =>
+            configs.FirstOrDefault(entry => entry.Name == key)?.Value?.Trim() is { Length: > 0 } topic ? topic : null;
+    }
+
+    private static async Task<LetterLog> ReadLogAsync(
+        AdminClient admin, string topic, CancellationToken cancellationToken)
+    {
+        var id = (await admin.DescribeTopicAsync(topic, cancellationToken)).Id;
+        var (ranges, survey) = await RecordRanges.FindAsync(
+            admin, new(topic), times: default, IsolationLevel.ReadUncommitted, goesBack: false, cancellationToken);
+        survey.RequireAll();
+        return new(
+            ranges.Values.Sum(range => range.End - range.First),
+            $"{id} {ranges.Count} {ranges.Values.Sum(range => range.First)}",
+            RecordQuery.CursorOf(ranges.Select(range => (range.Key.Partition, range.Value.End)).Order()));
     }
 }

@@ -128,17 +128,21 @@ internal static class SchemaApi
         RegistryOf(session).ListContextsAsync(cancellationToken);
 
     /// <summary>Says whether a schema could be a subject's next version, and if not, why. Nothing is stored.</summary>
-    public static Task<CompatibilityResult> CheckAsync(Session session, string name, SchemaRequest schema)
+    public static async Task<CompatibilityResult> CheckAsync(Session session, string name, SchemaRequest schema)
     {
-        var source = SourceOf(schema);
-        return RegistryOf(session).CheckAsync(name, source, cancellationToken: session.Ended);
+        var (source, registry) = (SourceOf(schema), RegistryOf(session));
+        return await registry.FindBadDefaultAsync(name, source, session.Ended) is { } fault
+            ? new(false, [$"Invalid schema: {fault}"])
+            : await registry.CheckAsync(name, source, cancellationToken: session.Ended);
     }
 
     /// <summary>Registers a schema as a subject's next version, if it is compatible, and gives its id.</summary>
-    public static Task<int> RegisterAsync(Session session, string name, SchemaRequest schema)
+    public static async Task<int> RegisterAsync(Session session, string name, SchemaRequest schema)
     {
-        var source = SourceOf(schema);
-        return RegistryOf(session).RegisterAsync(name, source, cancellationToken: session.Ended);
+        var (source, registry) = (SourceOf(schema), RegistryOf(session));
+        return await registry.FindBadDefaultAsync(name, source, session.Ended) is { } fault
+            ? throw new ApiException(StatusCodes.Status422UnprocessableEntity, $"Invalid schema: {fault}")
+            : await registry.RegisterAsync(name, source, cancellationToken: session.Ended);
     }
 
     /// <summary>Sets a subject's mode.</summary>

@@ -9,9 +9,17 @@ namespace FastLog.WebConsole.Api;
 
 /// <summary>Who uses the console. The token is null until he has logged in, the user also where nobody must.
 /// 'schemas' says whether the node has a schema registry, and 'passwords' whether it accepts passwords.
-/// 'signOnUrl' is where a browser starts single sign-on, if that is on.</summary>
+/// 'signOnUrl' is where a browser starts single sign-on, if that is on. 'restricted' says that ACLs decide what
+/// the user sees, so that lists and counts may leave things out.</summary>
 internal sealed record SessionState(
-    string? User, string? Token, bool ReadOnly, int Node, bool Schemas, bool Passwords, Uri? SignOnUrl);
+    string? User,
+    string? Token,
+    bool ReadOnly,
+    int Node,
+    bool Schemas,
+    bool Passwords,
+    Uri? SignOnUrl,
+    bool Restricted);
 
 /// <summary>A user of the broker. This is no record, whose text would show the password.</summary>
 internal sealed class Credentials
@@ -72,5 +80,7 @@ internal static class SessionApi
         node.Config.NodeId,
         node.SchemaRegistry is not null,
         new BrokerAccess(node).AcceptsPasswords,
-        node.Config.SignOn is { } signOn ? new Uri(signOn.BaseUrl, OpenIdProvider.StartPath) : null);
+        node.Config.SignOn is { } signOn ? new Uri(signOn.BaseUrl, OpenIdProvider.StartPath) : null,
+        session is not null && node.Config.Authorization is { IsEnabled: true } acls
+            && !acls.SuperUsers.Contains($"User:{session.User ?? "ANONYMOUS"}"));
 }

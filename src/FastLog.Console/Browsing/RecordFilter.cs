@@ -9,6 +9,7 @@ internal sealed class RecordFilter(RecordQuery query)
 {
     private readonly string _text = query.Search ?? "";
     private readonly string _field = query.Field ?? "";
+    private readonly string? _unquoted = Unquote(query.Search);
 
     private StringComparison Comparison =>
         query.IgnoreCase ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;
@@ -38,9 +39,23 @@ internal sealed class RecordFilter(RecordQuery query)
         return false;
     }
 
+    // The page shows a field's text as JSON has it: in quotes, with escapes, and often before a comma.
+    private static string? Unquote(string? text)
+    {
+        try
+        {
+            return text?.TrimEnd(',') is ['"', .., '"'] quoted ? JsonElement.Parse(quoted).GetString() : null;
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException or ArgumentException)
+        {
+            return null;
+        }
+    }
+
     private bool Matches(ReadOnlySpan<byte> bytes) => _field.Length == 0 ? Search.IsIn(bytes) : HasField(bytes);
 
-    private bool IsWanted(string value) => _text.Length == 0 || value.Equals(_text, Comparison);
+    private bool IsWanted(string value) =>
+        _text.Length == 0 || value.Equals(_text, Comparison) || value.Equals(_unquoted, Comparison);
 
     private bool IsWantedHeader(ReadOnlySpan<byte> value) => IsWanted(Encoding.UTF8.GetString(value))
         || (!ShownBytes.IsText(value) && ShownBytes.ReadBinary(value) is { } readable && IsWanted(readable));

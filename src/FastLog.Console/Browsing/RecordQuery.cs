@@ -25,7 +25,8 @@ internal sealed record RecordQuery(
         + "records that were written after that one.")]
     bool StopEarly = false,
     int? Partition = null,
-    [property: Description("Text that a record must contain, or with 'field' the value that the field must have.")]
+    [property: Description(
+        "Text that a record must contain, or with 'field' the value that the field must have, bare or in quotes.")]
     [AllowNull][property: AllowNull, MaybeNull] string Search = null,
     [property: Description("A path in JSON, as customer.id, or a header's name. Alone it finds records that have it.")]
     [AllowNull][property: AllowNull, MaybeNull] string Field = null,

@@ -5,8 +5,10 @@ using FastLog.Operations.Groups;
 namespace FastLog.WebConsole.Views;
 
 /// <summary>A group's lag at one moment: in all, in the partitions that are furthest behind, and as the age of its
-/// oldest unread record, which is null if unknown.</summary>
-internal sealed record LagSample(long AtMs, long Total, IReadOnlyDictionary<string, long> Partitions, long? BehindMs);
+/// oldest unread record, which is null if unknown. A partial total leaves out a partition, so the lag may be higher.
+/// </summary>
+internal sealed record LagSample(
+    long AtMs, long Total, IReadOnlyDictionary<string, long> Partitions, long? BehindMs, bool IsPartial);
 
 /// <summary>The last hour of the groups that were looked at last. They are sampled on after the page closes.</summary>
 internal sealed class LagHistory
@@ -25,6 +27,7 @@ internal sealed class LagHistory
     {
         var isShared = lag.Group.Type == "share";
         var partitionsCount = lag.Partitions.Count(one => one.Lag >= 0 || one.IsUnanswered);
+        var wholeCount = lag.Partitions.Count(one => one.Lag >= 0 || one.IsMissing);
         var totals =
             from part in past
             where own.Count == 0 || part.AtMs < own[0].AtMs
@@ -35,7 +38,8 @@ internal sealed class LagHistory
                 parts.Key,
                 isShared ? parts.Sum(part => part.Lag) : parts.Max(part => part.Lag),
                 ReadOnlyDictionary<string, long>.Empty,
-                isShared && parts.Any(part => part.BehindMs is null) ? null : parts.Max(part => part.BehindMs));
+                isShared && parts.Any(part => part.BehindMs is null) ? null : parts.Max(part => part.BehindMs),
+                IsPartial: parts.Sum(part => part.PartitionsCount) < wholeCount);
         return totals.Concat(own);
     }
 
@@ -97,5 +101,6 @@ internal sealed class LagHistory
             .OrderByDescending(partition => partition.Lag)
             .Take(PartitionsMax)
             .ToDictionary(partition => partition.Partition.ToString(), partition => partition.Lag!.Value),
-        GroupStanding.Of(lag.Partitions, lag.Group.State).BehindMs);
+        GroupStanding.Of(lag.Partitions, lag.Group.State).BehindMs,
+        lag.IsPartial);
 }

@@ -10,6 +10,8 @@ namespace FastLog.Operations.Presence;
 /// <param name="Answers">Those of the brokers that have answered; at least one.</param>
 public sealed record Attendance(IReadOnlyList<BrokerAnswer> Answers)
 {
+    private const long ElectionMsMax = 10_000;
+
     /// <summary>Why nobody has answered at an address, where that is known.</summary>
     public IReadOnlyDictionary<BrokerEndpoint, KafkaException> Failures { get; init; } =
         new Dictionary<BrokerEndpoint, KafkaException>();
@@ -55,6 +57,11 @@ public sealed record Attendance(IReadOnlyList<BrokerAnswer> Answers)
     /// <summary>Whether no controller keeps the metadata of the answering brokers up to date.</summary>
     public bool IsStale => HasLostMajority || (Quorum is null && !IsInTouch
         && (QuorumFailure?.ErrorCode == ErrorCode.RequestTimedOut || HasAllContacts));
+
+    /// <summary>Whether no controller is active, and that is more than an election, which a request can wait for.
+    /// </summary>
+    public bool LacksController => HasLostMajority
+        || (IsStale && HasAllContacts && Contacts.All(contact => contact.ControllerSilenceMs > ElectionMsMax));
 
     /// <summary>Whether the active controller might add anything. An older broker may reach one that no other does.
     /// </summary>

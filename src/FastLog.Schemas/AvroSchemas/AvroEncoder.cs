@@ -18,6 +18,10 @@ internal sealed class AvroEncoder(int jsonChars, bool isInput = false)
     private readonly Budget _budget = new(1_000_000 + (20L * jsonChars), "fitting the value to its type");
     private bool _isInput = isInput;
 
+    /// <summary>Whether it reads a default as Avro's specification has it: a union's value does not name its branch,
+    /// and a decimal is no number. A record may have further fields, as in Avro's own library.</summary>
+    public bool IsBySpecification { get; init; }
+
     public byte[] Encode(AvroType type, JsonElement json, string? path = null) => Write(type, json, 0) is { } misfit
         ? throw new SchemaException($"{path ?? type.ShortName ?? "the value"}{misfit.Path}: {misfit.Reason()}")
         : [.. _bytes];
@@ -99,7 +103,7 @@ internal sealed class AvroEncoder(int jsonChars, bool isInput = false)
             case ("string", JsonValueKind.String):
                 WriteSized(Encoding.UTF8.GetBytes(json.GetString()!));
                 return true;
-            case (_, JsonValueKind.Number) when type.IsDecimal:
+            case (_, JsonValueKind.Number) when type.IsDecimal && !IsBySpecification:
             case (_, JsonValueKind.String) when type.IsDecimal && _isInput:
                 return AvroDecimal.ToBytes(json.ToString(), type) is { } bytes && TryWriteBytes(type, bytes);
             case ("fixed", JsonValueKind.String)
@@ -138,7 +142,7 @@ internal sealed class AvroEncoder(int jsonChars, bool isInput = false)
         var tries = union.Branches.Index()
             .OrderBy(branch => Rank(branch.Item, json))
             .Select(branch => (branch, json, IsNamed: false));
-        if (json.ValueKind == JsonValueKind.Object && json.GetPropertyCount() == 1)
+        if (json.ValueKind == JsonValueKind.Object && json.GetPropertyCount() == 1 && !IsBySpecification)
         {
             var only = json.EnumerateObject().First();
             tries = tries.Concat(union.Branches.Index()
@@ -181,7 +185,7 @@ internal sealed class AvroEncoder(int jsonChars, bool isInput = false)
         foreach (var property in json.EnumerateObject())
         {
             _budget.Spend();
-            if (!record.Fields.ContainsKey(property.Name))
+            if (!record.Fields.ContainsKey(property.Name) && !IsBySpecification)
             {
                 return new("." + property.Name, () => $"{record} has no such field");
             }

@@ -30,7 +30,11 @@ public sealed class AvroSchema : ParsedSchema
             .Any(text => text.Contains("logicalType", StringComparison.Ordinal));
         if (isNew)
         {
-            CheckDefaults(_own);
+            if (FindBadDefaults(new(SchemaLimits.TextCharsMax)).FirstOrDefault() is { } fault)
+            {
+                throw new SchemaException(fault);
+            }
+
             CheckWithLibrary(Resolved);
         }
     }
@@ -59,6 +63,15 @@ public sealed class AvroSchema : ParsedSchema
     public override string? ToReadableJson(ReadOnlyMemory<byte> body) => _hasLogicalTypes
         ? Guarded(() => new AvroDecoder(DatumOf(body).Span) { IsForPeople = true }.Decode(_type))
         : null;
+
+    /// <summary>Describes the first default that Avro's specification does not allow; null if there is none.</summary>
+    internal string? FindBadDefault() => Guarded(() =>
+        FindBadDefaults(new(SchemaLimits.TextCharsMax) { IsBySpecification = true })
+            .Concat(
+                from type in _own
+                where type.Kind == "enum" && type.Json.Find("default") is { ValueKind: not JsonValueKind.String }
+                select $"the default of {type} must be one of its symbols")
+            .FirstOrDefault());
 
     private protected override SchemaFingerprint TakeFingerprint() =>
         SchemaFingerprint.Of(new AvroPrinter([], sorted: true, evensNumbers: true).Print(_type));
@@ -100,21 +113,11 @@ public sealed class AvroSchema : ParsedSchema
     private static bool IsIdentifier(string name) =>
         name.Length > 0 && !char.IsDigit(name[0]) && name.All(c => c == '_' || char.IsLetterOrDigit(c));
 
-    private static void CheckDefaults(IEnumerable<AvroType> types)
-    {
-        var encoder = new AvroEncoder(SchemaLimits.TextCharsMax);
-        foreach (var type in types)
-        {
-            foreach (var field in type.Fields.Values)
-            {
-                if (field.Default is { } value && !encoder.Fits(field.Type, value))
-                {
-                    throw new SchemaException(
-                        $"the default of {type.Name}.{field.Name} is {value.Shown()}, which is no {field.Type}");
-                }
-            }
-        }
-    }
+    private IEnumerable<string> FindBadDefaults(AvroEncoder encoder) =>
+        from type in _own
+        from one in type.Fields.Values
+        where one.Default is { } value && !encoder.Fits(one.Type, value)
+        select $"the default of {type.Name}.{one.Name} is {one.Default!.Value.Shown()}, which is no {one.Type}";
 
     /// <summary>Apache.Avro has the last word, unless the schema is deeper than its JSON parser goes.</summary>
     private static void CheckWithLibrary(string text)

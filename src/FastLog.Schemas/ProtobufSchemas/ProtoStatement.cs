@@ -19,7 +19,7 @@ internal sealed record ProtoStatement(List<string> Tokens, List<ProtoStatement>?
     {
         using var tokens = Tokenize(text).GetEnumerator();
         var count = 0;
-        return ReadBlock(tokens, 0, ref count);
+        return ReadBlock(tokens, [], 0, ref count);
     }
 
     public static bool IsWord(char c) => char.IsAsciiLetterOrDigit(c) || c is '_' or '.' or '-' or '+';
@@ -58,7 +58,10 @@ internal sealed record ProtoStatement(List<string> Tokens, List<ProtoStatement>?
         return [.. tokens[..start], .. options.SelectMany(option => option.Prepend(",")).Skip(1), "]"];
     }
 
-    private static List<ProtoStatement> ReadBlock(IEnumerator<string> tokens, int depth, ref int count)
+    private static string Quote(List<string> words) => $"\"{string.Join(' ', words.TakeLast(10))}\"";
+
+    private static List<ProtoStatement> ReadBlock(
+        IEnumerator<string> tokens, List<string> head, int depth, ref int count)
     {
         List<ProtoStatement> block = [];
         List<string> words = [];
@@ -81,7 +84,7 @@ internal sealed record ProtoStatement(List<string> Tokens, List<ProtoStatement>?
             {
                 if (words.Count > 0)
                 {
-                    block.Add(new(words, token == ";" ? null : ReadBlock(tokens, depth + 1, ref count)));
+                    block.Add(new(words, token == ";" ? null : ReadBlock(tokens, words, depth + 1, ref count)));
                     words = [];
                 }
 
@@ -91,15 +94,20 @@ internal sealed record ProtoStatement(List<string> Tokens, List<ProtoStatement>?
             open += token switch { "{" or "[" or "(" => 1, "}" or "]" or ")" => -1, _ => 0 };
             if (open < 0)
             {
-                throw new SchemaException($"unexpected {token} after \"{string.Join(' ', words.TakeLast(10))}\"");
+                throw new SchemaException((words, block) switch
+                {
+                    ([_, ..], _) => $"unexpected {token} after {Quote(words)}",
+                    (_, [.., var last]) => $"unexpected {token} after the end of {Quote(last.Tokens)}",
+                    _ => $"unexpected {token} at the start of {(depth == 0 ? "the schema" : Quote(head))}",
+                });
             }
 
             words.Add(token);
         }
 
-        return depth == 0 && words.Count == 0
-            ? block
-            : throw new SchemaException($"the schema ends too early, after \"{string.Join(' ', words.TakeLast(10))}\"");
+        return words.Count > 0 ? throw new SchemaException($"the schema ends too early, after {Quote(words)}")
+            : depth > 0 ? throw new SchemaException($"the schema ends too early: {Quote(head)} has no closing }}")
+            : block;
     }
 
     private static IEnumerable<string> Tokenize(string text)

@@ -76,6 +76,7 @@ internal static class ClientCommand
                     && parsed.GetResult(ClusterAddress.ControllersName) is null;
                 var question = asksBrokers
                     ? await NameSuggestion.QuestionAsync(e, parsed, stopping.Token).ConfigureAwait(false)
+                        + await MissingController.ExplainAsync(e, parsed, stopping.Token).ConfigureAwait(false)
                     : "";
                 return CommandLine.Fail(e.Message + question, CommandLine.FailedExitCode);
             }

@@ -104,6 +104,7 @@ internal static class TopicCommand
 
             var mirrors = await TopicMirrors.ReadNamesAsync(admin, cancellationToken).ConfigureAwait(false);
             TopicOutput.List(topics, parsed.GetValue(json), mirrors: mirrors);
+            await EmptyList.ExplainAsync(admin, topics.Count, "topics", cancellationToken).ConfigureAwait(false);
         });
         return command;
     }

@@ -132,6 +132,17 @@ public sealed class ApiTests(RunningConsole console) : IClassFixture<RunningCons
     }
 
     [Fact]
+    public async Task The_routes_that_need_a_controller_exist()
+    {
+        var routes =
+            from path in (await console.GetAsync("/api"))["paths"]!.AsObject()
+            from operation in path.Value!.AsObject()
+            select $"{operation.Key.ToUpperInvariant()} {path.Key.Replace("/api/v1", "")}";
+
+        Assert.Empty(WebConsole.Api.ControllerGate.Routes.Except(routes));
+    }
+
+    [Fact]
     [Trait("Speed", "Slow")]
     public async Task Every_operation_is_documented_and_guarded()
     {

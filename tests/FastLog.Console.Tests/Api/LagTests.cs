@@ -50,7 +50,7 @@ public sealed class LagTests(LagTests.Node node) : IClassFixture<LagTests.Node>
 
         Assert.Equal([null, 0], lag.Partitions.Select(one => one.Lag));
         Assert.True(lag.IsPartial);
-        Assert.NotEmpty(new LagHistory().Watch(lag, nowMs: 0));
+        Assert.True(Assert.Single(new LagHistory().Watch(lag, nowMs: 0)).IsPartial);
     }
 
     [Fact]

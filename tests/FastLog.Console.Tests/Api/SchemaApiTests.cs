@@ -1,3 +1,6 @@
+using FastLog.Schemas;
+using FastLog.Schemas.Rest;
+
 namespace FastLog.WebConsole.Tests.Api;
 
 [Trait("Speed", "Slow")]
@@ -28,5 +31,56 @@ public sealed class SchemaApiTests
         await AskAsync("DELETE subject?name=:.east:cart");
         var deleted = Assert.Single((await console.GetAsync("subjects?deleted=true"))["items"]!.AsArray())!;
         Assert.Contains("'deletedVersions':[1]", await AskAsync($"GET subject?name={deleted["subject"]}&deleted=true"));
+    }
+
+    [Fact]
+    public async Task Avro_defaults_must_follow_the_specification_unless_a_program_has_stored_them()
+    {
+        await using var console = await RunningConsole.StartAsync("schema.registry.listeners=http://127.0.0.1:0");
+        const string Colour = "{'type':'enum','name':'C','symbols':['RED']}";
+        const string Pair = "{'type':'record','name':'P','fields':[{'name':'a','type':'int'},"
+            + "{'name':'b','type':'int','default':0}]}";
+        (string Type, string Valid, string Invalid)[] cases =
+        [
+            ("'null'", "null", "'null'"),
+            ("'boolean'", "true", "1"),
+            ("'int'", "-1", "'x'"),
+            ("'int'", "2147483647", "2147483648"),
+            ("'long'", "2147483648", "1.5"),
+            ("'double'", "1", "'1'"),
+            ("'string'", "''", "null"),
+            ("'bytes'", "'ÿ'", "'€'"),
+            ("{'type':'bytes','logicalType':'decimal','precision':4,'scale':2}", "'a'", "1.5"),
+            ("{'type':'fixed','name':'F','size':2}", "'ab'", "'a'"),
+            (Colour, "'RED'", "'BLUE'"),
+            ("{'type':'array','items':'int'}", "[1]", "[1,'x']"),
+            ("{'type':'map','values':'int'}", "{'a':1}", "{'a':null}"),
+            (Pair, "{'a':1}", "{'b':1}"),
+            (Pair, "{'a':1,'c':1}", "{'a':'x'}"),
+            ("['null','int']", "null", "'x'"),
+            ("['null','int']", "1", "{'int':1}"),
+        ];
+        foreach (var (type, valid, invalid) in cases)
+        {
+            Assert.Contains("\"isCompatible\":true", (await SendAsync("subject/check", RecordOf(type, valid))).Text);
+            Assert.Contains("the default of R.f", (await SendAsync("subject/check", RecordOf(type, invalid))).Text);
+            Assert.Equal(422, (await SendAsync("subject", RecordOf(type, invalid))).Status);
+        }
+
+        Assert.Contains("one of its symbols", (await SendAsync("subject", Colour.Replace("}", ",'default':1}"))).Text);
+
+        // Connectors register such schemas, as they do with Confluent's registry.
+        var stored = RecordOf("'int'", "'x'");
+        using var registry = new SchemaRegistryClient(new() { Urls = [console.RegistryUrl!] });
+        var id = await registry.RegisterAsync("s", new(SchemaType.Avro, stored.Replace('\'', '"')));
+        Assert.Equal((200, $"{id}"), await SendAsync("subject", stored));
+        Assert.Equal(id, (int)(await console.GetAsync("subject?name=s"))["id"]!);
+        Assert.Equal(200, (await SendAsync("subject", RecordOf("'int'", "0"))).Status);
+
+        static string RecordOf(string type, string value) =>
+            $"{{'type':'record','name':'R','fields':[{{'name':'f','type':{type},'default':{value}}}]}}";
+
+        Task<(int Status, string Text)> SendAsync(string path, string schema) =>
+            console.SendAsync($"POST {path}?name=s", $"{{'type':'AVRO','text':'{schema.Replace("'", @"\'")}'}}");
     }
 }

@@ -33,9 +33,15 @@ test("people log in, and see and do what their ACLs allow", async ({ page, user 
   await user.click("Add user");
   await user.submit({ Name: "reader", Password: "other-secret" });
   await user.sees("User reader exists already");
-  await user.submit({ Name: "carol " });
-  await user.sees("begins or ends with a space");
+  await user.submit({ Name: "admin " });
+  await user.sees("User admin exists already");
   await user.click("Close");
+  const { token } = await (await page.request.get(`${broker.url}api/v1/session`)).json();
+  const spaced = await page.request.post(`${broker.url}api/v1/users`, {
+    headers: { "X-FastLog-Token": token },
+    data: { user: "carol ", password: "other-secret" },
+  });
+  expect(await spaced.text()).toContain("begins or ends with a space");
   await expect(user.rows("users")).toHaveText([/admin/, /reader/]);
   await user.click("Quotas");
   await user.act("Set quota", { User: "*", Limit: 1 << 20 });
@@ -73,7 +79,8 @@ test("people log in, and see and do what their ACLs allow", async ({ page, user 
   });
   await user.click("Cluster");
   await user.click("Broker 1");
-  await expect(page.getByRole("link", { name: "Plan a drain" })).toBeVisible();
+  await user.sees("Leaders");
+  await expect(page.getByRole("link", { name: "Plan a drain" })).toHaveCount(0);
   await expect(page.getByRole("button", { name: "Cordon" })).toHaveCount(0);
   await user.click("Topics");
   await expect(user.rows("topics")).toHaveText([/orders/]);

@@ -55,7 +55,7 @@ test("a sum that leaves something out says so", async ({ page, user }) => {
   const queue = { inFlight: 2, accepted: 0, redelivered: 0, archived: 0, deadLettersWaiting: 0, isPartial: true };
   await change(page, "group", (group) => ({ ...group, queue }));
   await page.goto(`${broker.url}#/groups?id=billing`);
-  await user.sees(/In flight ≥ 2.*Dead letters waiting ≥ 0/);
+  await user.sees(/In flight ≥ 2.*Waiting to be copied ≥ 0/);
 
   await page.goto(`${broker.url}#/groups?id=billing&tab=reset+offsets&to=earliest&topic=audit`);
   await user.sees("0 skipped, not counting 1 partition without a committed offset");

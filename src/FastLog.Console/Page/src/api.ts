@@ -10,6 +10,7 @@ export type Session = {
   schemas: boolean;
   passwords: boolean;
   signOnUrl: string | null;
+  restricted: boolean;
 };
 export type Paged<T> = { items: T[]; total: number; page: number; size: number; missing?: string[] };
 export type Rights = { alter: boolean; alterConfigs: boolean };

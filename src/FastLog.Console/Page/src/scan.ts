@@ -91,6 +91,28 @@ export function useScan(url: string, isTail: boolean) {
       if (!signal.aborted) stop(failure as Failure);
     }
   }
+  /** Adds the records of another address to a scan that is done, unless it is no longer `wanted`. */
+  async function extend(url: string, wanted: () => boolean) {
+    const { signal } = (reading.current = new AbortController());
+    const steps: Step[] = [];
+    try {
+      for await (const step of stream<Step>(url, signal)) steps.push(step);
+    } catch (failure) {
+      if (!signal.aborted) throw failure;
+    }
+    if (signal.aborted || !wanted()) return false;
+    const { error, next, missing } = steps.at(-1)!;
+    if (error || missing?.length) throw new Error(error ?? missing![0]);
+    const isNew = (record: ShownRecord, known: ShownRecord[]) =>
+      !known.some(({ partition, offset }) => partition === record.partition && offset === record.offset);
+    const added = steps.flatMap((step) => step.records);
+    setScan((scan) => ({
+      ...scan,
+      next,
+      records: [...scan.records, ...added.filter((one) => isNew(one, scan.records))],
+    }));
+    return true;
+  }
   useEffect(() => {
     const restart = () => (!isTail || reading.current.signal.aborted) && start();
     start();
@@ -100,5 +122,5 @@ export function useScan(url: string, isTail: boolean) {
       removeEventListener("rescan", restart);
     };
   }, [url]);
-  return [scan, stop] as const;
+  return [scan, stop, extend] as const;
 }

@@ -53,6 +53,7 @@ internal static class GroupCommand
                 GroupOutput.List(groups, parsed.GetValue(json));
             }
 
+            await EmptyList.ExplainAsync(admin, groups.Count, "groups", cancellationToken).ConfigureAwait(false);
             var partitions = await OffsetsTopic.PartitionsAsync(admin, cancellationToken).ConfigureAwait(false);
             if (partitions.Count(partition => partition.LeaderId < 0) is > 0 and var offline)
             {

@@ -122,6 +122,12 @@ internal static class SchemaCommand
         {
             var (name, sorts) = (parsed.GetRequiredValue(subject)!, parsed.GetValue(normalize));
             var source = await file.ReadAsync(parsed, registry, cancellation).ConfigureAwait(false);
+            if (await file.FindBadDefaultAsync(parsed, registry, name, source, cancellation).ConfigureAwait(false)
+                is { } fault)
+            {
+                throw new SchemaException(fault);
+            }
+
             await registry.RegisterAsync(name, source, sorts, cancellation).ConfigureAwait(false);
             var found = await registry.LookUpAsync(name, source, sorts, cancellation).ConfigureAwait(false);
             CommandOutput.Write(
@@ -146,9 +152,12 @@ internal static class SchemaCommand
         return With(command, async (parsed, registry, isJson, cancellation) =>
         {
             var source = await file.ReadAsync(parsed, registry, cancellation).ConfigureAwait(false);
-            var result = await registry
-                .CheckAsync(parsed.GetRequiredValue(subject)!, source, parsed.GetValue(version), cancellation)
+            var name = parsed.GetRequiredValue(subject)!;
+            var fault = await file.FindBadDefaultAsync(parsed, registry, name, source, cancellation)
                 .ConfigureAwait(false);
+            var result = fault is null
+                ? await registry.CheckAsync(name, source, parsed.GetValue(version), cancellation).ConfigureAwait(false)
+                : new(false, [fault]);
             SchemaOutput.Checked(result, isJson);
             return result.IsCompatible ? 0 : CommandLine.FailedExitCode;
         });

@@ -28,6 +28,11 @@ internal sealed class SchemaFile
         DefaultValueFactory = _ => [],
     };
 
+    private readonly Option<bool> _anyDefaults = new("--allow-invalid-defaults")
+    {
+        Description = "Accept Avro defaults that do not fit their fields, as the registry does from programs.",
+    };
+
     /// <summary>Fetches what SUBJECT or SUBJECT@VERSION names.</summary>
     public static Task<RegisteredSchema> FetchAsync(
         SchemaRegistryClient registry, string name, CancellationToken cancellationToken)
@@ -43,7 +48,20 @@ internal sealed class SchemaFile
         command.Add(_file);
         command.Add(_type);
         command.Add(_references);
+        command.Add(_anyDefaults);
     }
+
+    /// <summary>Describes an Avro default that is to be refused; null if there is none.</summary>
+    public async Task<string?> FindBadDefaultAsync(
+        ParseResult parsed,
+        SchemaRegistryClient registry,
+        string subject,
+        SchemaSource source,
+        CancellationToken cancellationToken) =>
+        !parsed.GetValue(_anyDefaults)
+        && await registry.FindBadDefaultAsync(subject, source, cancellationToken).ConfigureAwait(false) is { } fault
+            ? $"{fault}; correct it, or add {_anyDefaults.Name}"
+            : null;
 
     public async Task<SchemaSource> ReadAsync(
         ParseResult parsed, SchemaRegistryClient registry, CancellationToken cancellationToken)

@@ -27,6 +27,7 @@ internal static class ShareCommand
             await using var admin = ClientCommand.Connect(parsed);
             var groups = await admin.ListGroupsAsync(null, ["share"], cancellationToken).ConfigureAwait(false);
             GroupOutput.List(groups, parsed.GetValue(json));
+            await EmptyList.ExplainAsync(admin, groups.Count, "groups", cancellationToken).ConfigureAwait(false);
         });
         return command;
     }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using FastLog.Client;
 using FastLog.Protocol;
+using FastLog.Server.Commands.Output;
 
 namespace FastLog.Server.Commands.Transactions;
 
@@ -67,6 +68,7 @@ internal static class TransactionCommand
             TransactionOutput.List(
                 [.. listed.Where(item => item.TransactionalId.Contains(text, StringComparison.Ordinal))],
                 parsed.GetValue(json));
+            await EmptyList.ExplainAsync(admin, listed.Count, "ids", cancellationToken).ConfigureAwait(false);
         });
         return command;
     }

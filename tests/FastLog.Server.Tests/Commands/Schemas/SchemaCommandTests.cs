@@ -52,6 +52,23 @@ public sealed class SchemaCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_default_that_does_not_fit_is_refused_unless_it_is_allowed_or_stored()
+    {
+        Save("o.avsc", Order.Replace("\"long\"", "\"long\",\"default\":\"x\""));
+        const string Why = "the default of Order.id is \"x\", which is no long";
+
+        var check = await _shell.RunAsync("fastlog schema check o o.avsc");
+        var register = await _shell.RunAsync("fastlog schema register o o.avsc");
+
+        Assert.Equal((1, 1), (check.ExitCode, register.ExitCode));
+        Assert.Contains(Why, check.Output);
+        Assert.Contains(Why, register.Errors);
+        Assert.Equal(
+            await _shell.SucceedAsync("fastlog schema register o o.avsc --allow-invalid-defaults"),
+            await _shell.SucceedAsync("fastlog schema register o o.avsc"));
+    }
+
+    [Fact]
     public async Task A_schema_with_a_rule_of_encryption_is_refused_before_anything_is_stored()
     {
         using var http = new HttpClient { BaseAddress = _node.SchemaRegistryUrl };

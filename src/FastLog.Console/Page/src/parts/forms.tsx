@@ -1,11 +1,18 @@
 import type { ComponentChildren as Children } from "preact";
 import { useContext, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { type Failure, refresh, type Rights, RightsContext, SessionContext } from "../api";
+import { trimmed } from "../pasted";
 import { Problem } from "./layout";
 
 export type Values = Record<string, string>;
 
-export const valuesOf = (form: HTMLFormElement) => Object.fromEntries(new FormData(form)) as Values;
+/** Names and other one-line texts lose the spaces at their ends, unless the field has `data-exact`. */
+export function valuesOf(form: HTMLFormElement) {
+  const values = Object.fromEntries(new FormData(form)) as Values;
+  for (const { name, type, dataset } of form.querySelectorAll("input"))
+    if (type === "text" && !dataset.exact && name in values) values[name] = trimmed(values[name]);
+  return values;
+}
 
 export const announce = (detail: string) => dispatchEvent(new CustomEvent("announce", { detail }));
 
@@ -107,7 +114,10 @@ export function Form({ submit, run, confirm, close, children }: FormProps & { cl
             Close
           </button>
         )}
-        <button class={confirm ? "primary danger" : "primary"} disabled={busy || typed !== (confirm ?? "")}>
+        <button
+          class={confirm ? "primary danger" : "primary"}
+          disabled={busy || trimmed(typed) !== trimmed(confirm ?? "")}
+        >
           {submit}
         </button>
       </div>

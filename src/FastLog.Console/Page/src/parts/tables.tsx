@@ -1,9 +1,10 @@
 import type { ComponentChildren as Children } from "preact";
-import { useState } from "preact/hooks";
-import { type Paged, useApi } from "../api";
+import { useContext, useState } from "preact/hooks";
+import { type Paged, SessionContext, useApi } from "../api";
 import { count } from "../format";
+import { unquoted } from "../pasted";
 import { here, type Query, route } from "../route";
-import { Loaded, Missing } from "./layout";
+import { AclNote, Loaded, Missing } from "./layout";
 
 export type Column<T> = [title: string, cell: (row: T) => Children, kind?: "number" | "wrap" | "rest" | "actions"];
 
@@ -77,6 +78,9 @@ export function LongTable<T>({ rows, ...look }: Look<T> & { rows: T[] }) {
   return <PagedTable {...look} paged={{ items, total: rows.length, page, size }} turn={turn} />;
 }
 
+/** The lists from which brokers silently leave out what the user may not describe. Others are refused as a whole. */
+const filteredByAcls = /^(topics|deleted-topics|groups|subjects|transactions|.+\/(consumers|partitions|topics))$/;
+
 /** A list that the server searches and cuts into pages. */
 export function List<T>({
   path,
@@ -86,7 +90,10 @@ export function List<T>({
   ...look
 }: Look<T> & { path: string; query?: Query; tools?: Children; periodMs?: number }) {
   const { search, page } = route().query;
-  const answer = useApi<Paged<T>>(path, { ...query, search, page }, periodMs);
+  const wanted = unquoted(search ?? "");
+  const answer = useApi<Paged<T>>(path, { ...query, search: wanted, page }, periodMs);
+  const isFiltered = useContext(SessionContext).restricted && filteredByAcls.test(path);
+  const empty = isFiltered ? `No ${look.label} here that your ACLs let you see.` : look.empty;
   const prompt = `Search ${look.label}`;
   return (
     <section class="card">
@@ -106,10 +113,15 @@ export function List<T>({
           <PagedTable
             {...look}
             paged={paged}
-            empty={search ? `Nothing matches “${search}”. Try a shorter text.` : look.empty}
+            empty={wanted ? `Nothing matches “${wanted}”. Try a shorter text.` : empty}
           />
         )}
       </Loaded>
+      {isFiltered && (wanted || !!answer.data?.total) && (
+        <footer>
+          <AclNote />
+        </footer>
+      )}
     </section>
   );
 }

@@ -1,6 +1,6 @@
 import { useApi } from "../api";
 import { bytes, count, plural, rate, time } from "../format";
-import { Badge, Heading, Loaded, Replicas, Stat, Tabs } from "../parts/layout";
+import { AclNote, Badge, Heading, Loaded, PlanLink, Replicas, Stat, Tabs } from "../parts/layout";
 import { List } from "../parts/tables";
 import { link } from "../route";
 import { Cordon } from "./balancing";
@@ -59,9 +59,7 @@ export function Broker({ id }: { id: string }) {
         {broker && (
           <>
             <Cordon {...broker} />
-            <a class="button" href={link("reassignments", { plan: "drain", broker: id })}>
-              Plan a drain
-            </a>
+            <PlanLink query={{ plan: "drain", broker: id }}>Plan a drain</PlanLink>
           </>
         )}
       </Heading>
@@ -126,6 +124,7 @@ function Overview({ path, broker, controller, disks, ...troubles }: BrokerState 
           </Stat>
         )}
       </div>
+      <AclNote />
       {isGone(broker) && <h2>Before it went down</h2>}
       <Traffic
         path={`${path}/traffic`}

@@ -1,6 +1,6 @@
 import { useApi } from "../api";
 import { bytes, count, sentence } from "../format";
-import { Badge, Bar, Card, Heading, Loaded, Stat, type Tone } from "../parts/layout";
+import { AclNote, Badge, Bar, Card, Heading, Loaded, Stat, type Tone } from "../parts/layout";
 import { LongTable, Table } from "../parts/tables";
 import { link } from "../route";
 import { Health } from "./health";
@@ -79,6 +79,7 @@ export function Cluster() {
         {(cluster) => (
           <>
             <Figures {...cluster} />
+            <AclNote />
             <Nodes {...cluster} />
             <h2>
               All brokers{" "}

@@ -2,7 +2,7 @@ import { get, lastHour, type Paged, send, usePolled } from "../api";
 import { capital, compact, count, duration, plural, time } from "../format";
 import { Chart, steps } from "../parts/chart";
 import { Action } from "../parts/forms";
-import { Badge, Bar, Finding, Heading, Loaded, Missing, Stat, Tabs } from "../parts/layout";
+import { AclNote, Badge, Bar, Finding, Heading, Loaded, Missing, Stat, Tabs } from "../parts/layout";
 import { type Column, Filter, List, PagedTable, Table } from "../parts/tables";
 import { go, link, route } from "../route";
 import { Backlogs } from "./backlogs";
@@ -25,7 +25,11 @@ export type TopicPartition = { topic: string; partition: number };
 type LagRow = TopicPartition &
   Record<"committed" | "end" | "lag" | "behindMs" | "inFlight" | "uncommitted", number | null> &
   Record<"clientId" | "problem", string | null>;
-type Sample = { atMs: number; total: number; partitions: Record<string, number>; behindMs: number | null };
+type Sample = Record<"total" | "behindMs", number | null> & {
+  atMs: number;
+  partitions: Record<string, number>;
+  isPartial: boolean;
+};
 type GroupDetails = {
   group: GroupRow;
   partitions: Paged<LagRow>;
@@ -229,7 +233,20 @@ function behindOf({ committed, end, lag, uncommitted, behindMs }: LagRow) {
   return (lag ?? uncommitted) === 0 ? "caught up" : duration(behindMs);
 }
 
+/** No samples are taken while a leader is silent. The charts then end with a gap, and not with an old figure. */
+function upToNow(history: Sample[], { missing, lag }: GroupRow): Sample[] {
+  const last = history.at(-1);
+  if (!last || last.isPartial || (missing === 0 && lag !== null)) return history;
+  const atMs = Math.max(Date.now(), last.atMs + 1);
+  return [...history, { atMs, total: null, behindMs: null, partitions: {}, isPartial: false }];
+}
+
 function Lag({ group, partitions, history, queue }: GroupDetails) {
+  const samples = upToNow(history, group);
+  const totals = {
+    Records: (at: Sample) => (at.isPartial ? null : at.total),
+    ...(samples.some((at) => at.isPartial) && { "At least": (at: Sample) => (at.isPartial ? at.total : null) }),
+  };
   const furthest = Object.keys(history.at(-1)?.partitions ?? {})
     .slice(0, 6)
     .sort();
@@ -240,20 +257,20 @@ function Lag({ group, partitions, history, queue }: GroupDetails) {
         title="The lag of some partitions is not known."
         reasons={partitions.items.flatMap((row) => row.problem ?? [])}
       />
-      {queue && <QueueFigures {...queue} />}
+      {queue && <QueueFigures id={group.id} {...queue} />}
       {history.length > 0 && (
         <div class="columns">
           <Chart
             title="Time behind"
-            samples={history}
+            samples={samples}
             format={duration}
             incrs={steps.milliseconds}
             series={{ "Oldest unread record": (at) => at.behindMs }}
           />
-          <Chart title="Total lag" samples={history} format={compact} series={{ Records: (at) => at.total }} />
+          <Chart title="Total lag" samples={samples} format={compact} series={totals} />
           <Chart
             title="Partitions furthest behind"
-            samples={history}
+            samples={samples}
             format={compact}
             series={Object.fromEntries(furthest.map((name) => [name, (at: Sample) => at.partitions[name] ?? null]))}
           />
@@ -294,6 +311,7 @@ function Lag({ group, partitions, history, queue }: GroupDetails) {
           ]}
         />
       </section>
+      <AclNote />
     </>
   );
 }

@@ -5,7 +5,7 @@ import { Dialog } from "../parts/forms";
 import { Json } from "../parts/json";
 import { Badge, Problem } from "../parts/layout";
 import { LongTable } from "../parts/tables";
-import { here, link, route } from "../route";
+import { here, link, type Query, route } from "../route";
 import type { Data, ShownRecord, Step } from "../scan";
 import { Resend } from "./resend";
 import { schemaTypes } from "./schemas";
@@ -87,26 +87,50 @@ function Part({ title, data, url }: { title: string; data: Data | null; url: str
   );
 }
 
-type Place = { partition: number; offset: number };
+export type Place = { partition: number; offset: number };
 
 export const idOf = ({ partition, offset }: Place) => `${partition}.${offset}`;
 
-/** The open record is part of the address. */
-export const openRecord = (record?: Place) => location.replace(here({ record: record && idOf(record) }));
+/** A hash of a record's time and content. A topic that is created again has other records at the same offsets. */
+function markOf({ timestampMs, key, value }: ShownRecord) {
+  const parts = [key, value].map((data) => data && `${data.size} ${(data.text ?? data.hex)?.slice(0, 1024)}`);
+  const letters = [...`${timestampMs} ${parts}`];
+  return (letters.reduce((hash, letter) => Math.imul(hash ^ letter.codePointAt(0)!, 16777619), 1) >>> 0).toString(36);
+}
 
-export const linkToRecord = (topic: string, place: Place, committed?: string) =>
+/** Whether a record is another one than the address was made for. */
+export function isReplaced(record: ShownRecord) {
+  const { mark } = route().query;
+  return !!mark && mark !== markOf(record);
+}
+
+/** Whether the address is a link to one record. */
+export const isOfOne = ({ from, partition, limit }: Query) => from === "offset" && partition != null && limit === "1";
+
+/** The open record is part of the address. */
+export function openRecord(record?: ShownRecord) {
+  const { query } = route();
+  const mark = record ? markOf(record) : isOfOne(query) ? query.mark : null;
+  location.replace(here({ record: record && idOf(record), mark }));
+}
+
+export const linkToRecord = (topic: string, place: Place, more: Query) =>
   link("topics", {
     id: topic,
     from: "offset",
     at: place.offset,
     partition: place.partition,
     limit: 1,
-    committed,
     record: idOf(place),
+    ...more,
   });
 
 export const noRecord = (topic: string, { partition, offset }: Place) =>
   `${topic}-${partition} has no record at offset ${offset}. It was deleted or compacted away, or is not committed.`;
+
+export const otherRecord = (topic: string, { partition, offset }: Place) =>
+  `The record of this link is gone. ${topic}-${partition} has another one at offset ${offset} now, ` +
+  "because the topic was created again or its log was truncated.";
 
 type Shown = { topic: string; path: string };
 
@@ -114,6 +138,7 @@ type Shown = { topic: string; path: string };
 export function OpenRecord({ topic, path, rows, id }: Shown & { rows: ShownRecord[]; id: string }) {
   const [partition, offset] = id.split(".").map(Number);
   const isIt = (record: ShownRecord) => idOf(record) === id;
+  const isLinked = (record: ShownRecord) => isIt(record) && !isReplaced(record);
   async function read(signal: AbortSignal) {
     const query = { from: "offset", at: offset, partition, limit: 1, committed: route().query.committed };
     const found: ShownRecord[] = [];
@@ -124,14 +149,19 @@ export function OpenRecord({ topic, path, rows, id }: Shown & { rows: ShownRecor
       reasons.push(...(step.missing ?? []));
     }
     if (!found.length) throw new Error(reasons[0] ?? noRecord(topic, { partition, offset }));
+    if (isReplaced(found[0])) throw new Error(otherRecord(topic, found[0]));
     return found[0];
   }
   const { data, error } = usePolled<ShownRecord>(
-    id,
-    async (signal, last) => last ?? rows.find(isIt) ?? read(signal),
+    `${id} ${route().query.mark}`,
+    async (signal, last) => (last && !isReplaced(last) ? last : (rows.find(isLinked) ?? read(signal))),
     0,
   );
-  return data ? <RecordDialog topic={topic} path={path} record={data} /> : <Problem error={error} />;
+  return data && !isReplaced(data) ? (
+    <RecordDialog topic={topic} path={path} record={data} />
+  ) : (
+    <Problem error={error} />
+  );
 }
 
 function RecordDialog({ topic, path, record }: Shown & { record: ShownRecord }) {
@@ -145,6 +175,11 @@ function RecordDialog({ topic, path, record }: Shown & { record: ShownRecord }) 
           <p class="muted">
             {time(record.timestampMs)} · timestamp {record.timestampMs}
           </p>
+          {record.timestampMs > Number(route().query.givenUp) && (
+            <p class="notice warn">
+              This record is newer than its dead letter. If the topic was created again since, it is not the original.
+            </p>
+          )}
           <Part title="Key" data={record.key} url={`${url}/key`} />
           <Part title="Value" data={record.value} url={`${url}/value`} />
           {headersCount > 0 && (
@@ -162,7 +197,10 @@ function RecordDialog({ topic, path, record }: Shown & { record: ShownRecord }) 
           {headersCount > headers.length && <small>{headersCount - headers.length} more headers are not shown.</small>}
           <div class="row end">
             <Resend topic={topic} path={`${path}/${partition}/${offset}`} record={record} onSent={onClose} />
-            <a class="button" href={linkToRecord(topic, record, route().query.committed)}>
+            <a
+              class="button"
+              href={linkToRecord(topic, record, { committed: route().query.committed, mark: markOf(record) })}
+            >
               Link to this record
             </a>
             <button onClick={close}>Close</button>

@@ -4,17 +4,15 @@ import { count, optionalNumber, pairList, plural, time } from "../format";
 import { Action, Check, Dialog, Field, type Values, valuesOf } from "../parts/forms";
 import { Badge, Missing, Problem } from "../parts/layout";
 import { Table } from "../parts/tables";
+import { unquoted } from "../pasted";
 import { go, here, type Query, route } from "../route";
 import { rescan, type ShownRecord, useScan } from "../scan";
-import { Excerpt, idOf, noRecord, OpenRecord, openRecord } from "./record";
+import { Excerpt, idOf, isOfOne, isReplaced, noRecord, OpenRecord, openRecord, otherRecord } from "./record";
 
 const pageSize = 50;
 
 // Times are shown to the second, so Until includes its whole second. The API's `until` is the first time left out.
 const secondMs = 1000;
-
-/** Whether the address is a link to one record. */
-const isOfOne = ({ from, partition, limit }: Query) => from === "offset" && partition != null && limit === "1";
 
 function download(name: string, records: ShownRecord[]) {
   const href = URL.createObjectURL(new Blob([JSON.stringify(records, null, 2)], { type: "application/json" }));
@@ -71,7 +69,7 @@ function Download({ topic, path, query, rows }: { topic: string; path: string; q
 }
 
 export function Records({ topic, path, isCopy }: { topic: string; path: string; isCopy: boolean }) {
-  const { id: _id, tab: _tab, record: opened, ...given } = route().query;
+  const { id: _id, tab: _tab, record: opened, mark: _mark, givenUp: _givenUp, ...given } = route().query;
   const query: typeof given = { from: "newest", ...given };
   const searches = query.search || query.field;
   const filters = searches || query.since || query.until || query.from === "time";
@@ -81,8 +79,9 @@ export function Records({ topic, path, isCopy }: { topic: string; path: string; 
   const [scan, stop] = useScan(url, isTail);
   const only = isOfOne(query) ? { partition: +query.partition!, offset: +query.at! } : undefined;
   // Reading from an offset that is gone gives the next record.
-  const rows = scan.records
-    .filter((record) => !only || record.offset === only.offset)
+  const found = scan.records.filter((record) => !only || record.offset === only.offset);
+  const rows = found
+    .filter((record) => !only || !isReplaced(record))
     .toSorted((a, b) => (query.partition ? 0 : a.timestampMs - b.timestampMs) || a.offset - b.offset);
   if (isTail || goesBack) rows.reverse();
   const running = scan.state !== "done";
@@ -107,7 +106,7 @@ export function Records({ topic, path, isCopy }: { topic: string; path: string; 
             {running && <button onClick={() => stop()}>Stop</button>}
             {rows.length > 0 && <Download topic={topic} path={path} query={query} rows={rows} />}
             {!running && !only && scan.next && (
-              <a class="button" href={here({ cursor: scan.next, record: null })}>
+              <a class="button" href={here({ cursor: scan.next, record: null, mark: null })}>
                 {searches || (filters && rows.length < pageSize) ? "Continue search" : goesBack ? "Older" : "Newer"}
               </a>
             )}
@@ -126,7 +125,7 @@ export function Records({ topic, path, isCopy }: { topic: string; path: string; 
                 : "Reading…"
               : !scan.failure &&
                 (only
-                  ? noRecord(topic, only)
+                  ? (found.length ? otherRecord : noRecord)(topic, only)
                   : searches
                     ? "No record matches. Change the search, or widen the range."
                     : `No records here. Widen the range${isCopy ? "" : ", or produce one"}.`)
@@ -159,6 +158,7 @@ function RecordFilter({ topic, shown }: { topic: string; shown: string }) {
     go("topics", {
       id: topic,
       ...values,
+      field: unquoted(values.field),
       since: since && Date.parse(since),
       until: until && Date.parse(until) + secondMs,
       ignoreCase: (values.search || values.field) && !matchCase,
@@ -263,7 +263,7 @@ export function Produce({ topic, path }: { topic: string; path: string }) {
   return (
     <Action primary label="Produce" title="Produce a record" run={run}>
       <div class="pair">
-        <Field label="Key" name="key" placeholder="None" />
+        <Field label="Key" name="key" placeholder="None" data-exact />
         <Field label="Partition" name="partition" type="number" min={0} placeholder="By key" />
       </div>
       <Field label="Value" name="value" rows={5} />

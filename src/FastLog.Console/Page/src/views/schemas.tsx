@@ -90,7 +90,7 @@ function referencesOf(text: string) {
     .split("\n")
     .filter((line) => line.trim())
     .map((line): Reference => {
-      const [, name, subject, version] = /^\s*(.+?)=(.+):(\d+)\s*$/.exec(line) ?? [];
+      const [, name, subject, version] = /^\s*(.+?)\s*=\s*(.+?)\s*:\s*(\d+)\s*$/.exec(line) ?? [];
       if (!name) throw new Error(`"${line}" is not name=subject:version.`);
       return { name, subject, version: +version };
     });
