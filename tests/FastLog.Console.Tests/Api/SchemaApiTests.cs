@@ -1,5 +1,5 @@
-using FastLog.Schemas;
-using FastLog.Schemas.Rest;
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
 
 namespace FastLog.WebConsole.Tests.Api;
 
@@ -71,8 +71,9 @@ public sealed class SchemaApiTests
 
         // Connectors register such schemas, as they do with Confluent's registry.
         var stored = RecordOf("'int'", "'x'");
-        using var registry = new SchemaRegistryClient(new() { Urls = [console.RegistryUrl!] });
-        var id = await registry.RegisterAsync("s", new(SchemaType.Avro, stored.Replace('\'', '"')));
+        using var answer = await console.Http.PostAsJsonAsync(
+            new Uri(console.RegistryUrl!, "subjects/s/versions"), new { schema = stored.Replace('\'', '"') });
+        var id = (int)JsonNode.Parse(await answer.Content.ReadAsStringAsync())!["id"]!;
         Assert.Equal((200, $"{id}"), await SendAsync("subject", stored));
         Assert.Equal(id, (int)(await console.GetAsync("subject?name=s"))["id"]!);
         Assert.Equal(200, (await SendAsync("subject", RecordOf("'int'", "0"))).Status);

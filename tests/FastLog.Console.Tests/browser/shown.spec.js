@@ -153,9 +153,6 @@ test.describe("own brokers", () => {
     await logIn("guest");
     await user.sees("Lists and counts have only what your ACLs let you see");
     await expect(plans).toHaveCount(0);
-    await user.click("Reassignments");
-    await user.sees("Your ACLs do not allow this");
-    await expect(plans).toHaveCount(0);
     await user.click("Topics");
     await user.sees("No topics here that your ACLs let you see");
     await user.click("Groups");

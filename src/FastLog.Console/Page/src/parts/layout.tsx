@@ -1,6 +1,6 @@
 import type { ComponentChildren as Children } from "preact";
 import { useContext, useEffect } from "preact/hooks";
-import { type Answer, type Failure, refresh, RightsContext, SessionContext } from "../api";
+import { type Answer, type Failure, refresh, SessionContext } from "../api";
 import { link, type Query, route } from "../route";
 
 export type Tone = "good" | "warn" | "bad" | undefined;
@@ -154,14 +154,6 @@ export const AclNote = () =>
   useContext(SessionContext).restricted ? (
     <p class="muted">Lists and counts have only what your ACLs let you see.</p>
   ) : null;
-
-/** Leads to the plan of a reassignment, unless the user may not move replicas. */
-export const PlanLink = ({ query, children }: { query: Query; children: Children }) =>
-  useContext(RightsContext)?.alter === false ? null : (
-    <a class="button" href={link("reassignments", query)} onClick={refresh}>
-      {children}
-    </a>
-  );
 
 export function Loaded<T>({ answer, children }: { answer: Answer<T>; children: (data: T) => Children }) {
   return (

@@ -1,6 +1,7 @@
-import { useApi } from "../api";
+import { useContext } from "preact/hooks";
+import { RightsContext, useApi } from "../api";
 import { bytes, count, plural, rate, time } from "../format";
-import { AclNote, Badge, Heading, Loaded, PlanLink, Replicas, Stat, Tabs } from "../parts/layout";
+import { AclNote, Badge, Heading, Loaded, Replicas, Stat, Tabs } from "../parts/layout";
 import { List } from "../parts/tables";
 import { link } from "../route";
 import { Cordon } from "./balancing";
@@ -42,6 +43,7 @@ export function Broker({ id }: { id: string }) {
   const path = `brokers/${encodeURIComponent(id)}`;
   const answer = useApi<BrokerState>(path);
   const broker = answer.data?.broker;
+  const mayMove = useContext(RightsContext)?.alter !== false;
   return (
     <>
       <Heading
@@ -59,7 +61,11 @@ export function Broker({ id }: { id: string }) {
         {broker && (
           <>
             <Cordon {...broker} />
-            <PlanLink query={{ plan: "drain", broker: id }}>Plan a drain</PlanLink>
+            {mayMove && (
+              <a class="button" href={link("reassignments", { plan: "drain", broker: id })}>
+                Plan a drain
+              </a>
+            )}
           </>
         )}
       </Heading>

@@ -1,7 +1,7 @@
-import { type Paged, send, useApi } from "../api";
+import { type Paged, refresh, send, useApi } from "../api";
 import { bytes, count, duration, plural, sum } from "../format";
 import { Action, Field, type Values } from "../parts/forms";
-import { Badge, Card, Heading, Loaded, Missing, PlanLink, Replicas } from "../parts/layout";
+import { Badge, Card, Heading, Loaded, Missing, Replicas } from "../parts/layout";
 import { type Column, LongTable, PagedTable } from "../parts/tables";
 import { go, link, route } from "../route";
 import { Balancing, Cordon } from "./balancing";
@@ -64,8 +64,12 @@ export const Reassignments = () => (
       title="Reassignments"
       about="Move replicas and leaders between brokers. You see the plan before anything moves."
     >
-      <PlanLink query={{ plan: "leaders" }}>Plan preferred leaders</PlanLink>
-      <PlanLink query={{ plan: "balance" }}>Plan a balance</PlanLink>
+      <a class="button" href={link("reassignments", { plan: "leaders" })} onClick={refresh}>
+        Plan preferred leaders
+      </a>
+      <a class="button" href={link("reassignments", { plan: "balance" })} onClick={refresh}>
+        Plan a balance
+      </a>
     </Heading>
     {!route().query.plan && <Balancing />}
     {route().query.plan ? <Preview key={location.hash} /> : <Progress />}
