@@ -21,7 +21,7 @@ internal static class ControllerGate
         "GET /balancing", "PUT /balancing", "PUT /cordons",
         "POST /topics", "DELETE /topics/{topic}", "POST /topics/{topic}/partitions",
         "POST /deleted-topics/{id}/restore", "DELETE /deleted-topics/{id}",
-        "PATCH /configs/{type}", "POST /apply", "PUT /mirrors/{name}",
+        "PATCH /configs/{type}", "POST /apply", "GET /export", "PUT /mirrors/{name}",
         "POST /acls", "DELETE /acls", "POST /users", "PUT /users", "DELETE /users", "PUT /quotas",
     ];
 

@@ -189,6 +189,7 @@ sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule require
     await user.click("Events");
     await expect(user.rows("events").filter({ hasText: "3 cordoned" })).toHaveCount(1);
     await user.sees("new events come only from node 1");
+    await expect(first.api("GET", "export")).rejects.toThrow(why);
     // A change that has waited for the controller in vain would say that it may still take effect.
     await expect(first.api("POST", "topics", { name: "late" })).rejects.toThrow(/2 are needed\. Start nodes 2 and 3/);
   });
