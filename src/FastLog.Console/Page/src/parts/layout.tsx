@@ -1,6 +1,6 @@
 import type { ComponentChildren as Children } from "preact";
-import { useEffect } from "preact/hooks";
-import { type Answer, type Failure, refresh } from "../api";
+import { useContext, useEffect } from "preact/hooks";
+import { type Answer, type Failure, refresh, SessionContext } from "../api";
 import { link, type Query, route } from "../route";
 
 export type Tone = "good" | "warn" | "bad" | undefined;
@@ -147,6 +147,12 @@ export const Missing = ({ title, reasons }: { title: string; reasons: string[] }
         {reasons.length > reasonsMax && <p>And {reasons.length - reasonsMax} more.</p>}
       </div>
     </div>
+  ) : null;
+
+/** Stands beside lists and counts from which brokers leave out what the user may not describe. */
+export const AclNote = () =>
+  useContext(SessionContext).restricted ? (
+    <p class="muted">Lists and counts have only what your ACLs let you see.</p>
   ) : null;
 
 export function Loaded<T>({ answer, children }: { answer: Answer<T>; children: (data: T) => Children }) {
