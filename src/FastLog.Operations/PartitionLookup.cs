@@ -39,8 +39,12 @@ public static class PartitionLookup
     /// <summary>The partitions of all topics, of the broker's own too.</summary>
     public static async Task<IReadOnlyList<(TopicAndPartition Partition, PartitionMetadata Metadata)>> FindAllAsync(
         AdminClient admin, CancellationToken cancellationToken) =>
+        AllOf(await admin.ListTopicsAsync(cancellationToken).ConfigureAwait(false));
+
+    internal static IReadOnlyList<(TopicAndPartition Partition, PartitionMetadata Metadata)> AllOf(
+        IEnumerable<TopicMetadata> topics) =>
     [
-        .. (await admin.ListTopicsAsync(cancellationToken).ConfigureAwait(false)).SelectMany(topic =>
+        .. topics.SelectMany(topic =>
             topic.Partitions.Select(partition => (new TopicAndPartition(topic.Name, partition.Index), partition))),
     ];
 }

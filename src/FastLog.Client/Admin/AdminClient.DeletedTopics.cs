@@ -19,6 +19,21 @@ public sealed partial class AdminClient
         IReadOnlyList<int> brokerIds, CancellationToken cancellationToken = default) =>
         ListDeletedAsync(brokerIds, topic => topic.NeedsLeaving, cancellationToken);
 
+    /// <summary>For how many milliseconds a topic that is deleted now could be restored, by the configuration of the
+    /// broker that answers.</summary>
+    /// <returns>0 if it would be erased at once, as on Kafka. Null if the broker runs 0.9.0, which does not say.
+    /// </returns>
+    public Task<long?> DescribeDeletedTopicRetentionAsync(CancellationToken cancellationToken = default) =>
+        RetryAsync<long?>(
+            AdminErrors.Read,
+            async () =>
+            {
+                var response = await AskForDeletedAsync(new() { AsksRetention = true }, cancellationToken)
+                    .ConfigureAwait(false);
+                return response.RetentionMs < 0 ? null : response.RetentionMs;
+            },
+            cancellationToken);
+
     /// <summary>Like <see cref="UnregisterBrokerAsync"/>, which is refused while a deleted topic needs the broker. This
     /// one accepts that such a topic can no longer be restored.</summary>
     /// <param name="brokerId">Its node id.</param>
@@ -56,12 +71,8 @@ public sealed partial class AdminClient
             AdminErrors.Read,
             async () =>
             {
-                var connection = await _cluster.ControllerAsync(cancellationToken).ConfigureAwait(false);
                 var request = new DescribeDeletedTopicsRequest { LeavingBrokers = { leavingIds } };
-                var response = connection.Supports(request.ApiKey, 0)
-                    ? await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false)
-                    : new();
-                ThrowOnError(response.ErrorCode, "deleted topics", null);
+                var response = await AskForDeletedAsync(request, cancellationToken).ConfigureAwait(false);
                 return
                 [
                     .. response.Topics.Where(isWanted).Select(topic => new DeletedTopic(
@@ -76,6 +87,17 @@ public sealed partial class AdminClient
                 ];
             },
             cancellationToken);
+
+    private async Task<DescribeDeletedTopicsResponse> AskForDeletedAsync(
+        DescribeDeletedTopicsRequest request, CancellationToken cancellationToken)
+    {
+        var connection = await _cluster.ControllerAsync(cancellationToken).ConfigureAwait(false);
+        var response = connection.Supports(request.ApiKey, 0)
+            ? await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false)
+            : new() { RetentionMs = 0 };
+        ThrowOnError(response.ErrorCode, "deleted topics", null);
+        return response;
+    }
 
     private Task<AlterDeletedTopicResponse> AlterDeletedAsync(
         DeletedTopic topic, AlterDeletedTopicRequest request, CancellationToken cancellationToken)

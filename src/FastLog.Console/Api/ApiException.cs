@@ -7,13 +7,30 @@ using Microsoft.AspNetCore.Http;
 
 namespace FastLog.WebConsole.Api;
 
-/// <summary>Why a request failed, with Kafka's name of the error where a broker refused it.</summary>
+/// <summary>Why a request failed. 'code' is Kafka's name of the error where a broker refused it, and PREVIEW_CHANGED
+/// where the cluster no longer matches the preview that was confirmed.</summary>
 internal sealed record ApiError(string Message, string? Code = null);
 
 /// <summary>A request that the console refuses.</summary>
-internal sealed class ApiException(int status, string message) : Exception(message)
+internal sealed class ApiException(int status, string message, string? code = null) : Exception(message)
 {
     public int Status => status;
+
+    public string? Code => code;
+
+    /// <param name="difference">What is no longer as it was shown, as a sentence.</param>
+    public static ApiException PreviewChanged(string difference) =>
+        new(StatusCodes.Status409Conflict, $"{difference} Nothing was changed.", "PREVIEW_CHANGED");
+
+    /// <summary>Refuses a change that names another preview than the one that it would get now. A script that names
+    /// none is not checked.</summary>
+    public static async Task RequirePreviewAsync(string? named, Func<Task<string>> readAsync, string difference)
+    {
+        if (named is not null && named != await readAsync())
+        {
+            throw PreviewChanged(difference);
+        }
+    }
 
     public static ApiException NoLogin() => new(StatusCodes.Status401Unauthorized, "Log in first.");
 
@@ -28,7 +45,7 @@ internal sealed class ApiException(int status, string message) : Exception(messa
     /// <summary>The answer to a request that ended with an exception.</summary>
     public static (int Status, ApiError Error) Describe(Exception failure) => failure switch
     {
-        ApiException e => (e.Status, new(e.Message)),
+        ApiException e => (e.Status, new(e.Message, e.Code)),
         KafkaException e => (StatusOf(e.ErrorCode), new(e.Message, e.ErrorCode.Name())),
         SchemaRegistryException e => (StatusOf(e), new(e.Message)),
         BadHttpRequestException e => (e.StatusCode, new(BindingFaults.Explain(e))),

@@ -9,8 +9,9 @@ namespace FastLog.WebConsole.Api;
 /// <summary>The YAML text of a file, and what it may remove. Without 'execute', nothing is changed.</summary>
 internal sealed record FileToApply(string File, Pruning? Prune = null, bool Execute = false);
 
-/// <summary>The YAML text of a file, and what it lacks because the user may not read it.</summary>
-internal sealed record ExportedFile(string File, IReadOnlyList<string> Omissions);
+/// <summary>The YAML text of a file, what it lacks because the user may not read it, and which prefixes and users
+/// match nothing.</summary>
+internal sealed record ExportedFile(string File, IReadOnlyList<string> Omissions, IReadOnlyList<string> Notices);
 
 /// <summary>Files of topics, configs, ACLs and quotas.</summary>
 internal static class ApplyApi
@@ -22,10 +23,18 @@ internal static class ApplyApi
     }
 
     /// <summary>Compares the cluster with a file, and with 'execute' makes it match. Check 'problems' in the answer.
-    /// </summary>
-    public static Task<TeamApply> ApplyAsync(Session session, FileToApply body, CancellationToken cancellationToken) =>
-        TeamApply.RunAsync(
-            session.Admin, TeamFile.Parse(body.File), body.Prune ?? new(), body.Execute, cancellationToken);
+    /// With the 'preview' of an earlier answer, it makes exactly those changes or none.</summary>
+    public static async Task<TeamApply> ApplyAsync(
+        Session session, FileToApply body, string? preview = null, CancellationToken cancellationToken = default)
+    {
+        var result = await TeamApply.RunAsync(
+            session.Admin, TeamFile.Parse(body.File), body.Prune ?? new(), Accepts, cancellationToken);
+        return result.Executed ? result : result with { Preview = TeamApply.PreviewOf(result.Changes) };
+
+        bool Accepts(IReadOnlyList<TeamChange> changes) => preview is null || preview == TeamApply.PreviewOf(changes)
+            ? body.Execute
+            : throw ApiException.PreviewChanged("The file would now make other changes than those of the preview.");
+    }
 
     /// <summary>Writes a file of the topics with a prefix, and of the ACLs and quotas of a user. Both may be repeated;
     /// without either, the file has everything.</summary>
@@ -33,6 +42,6 @@ internal static class ApplyApi
         Session session, [FromQuery] string[] prefix, [FromQuery] string[] user, CancellationToken cancellationToken)
     {
         var export = await TeamExport.ReadAsync(session.Admin, prefix, user, cancellationToken);
-        return new(export.File.ToYaml(), export.Omissions);
+        return new(export.File.ToYaml(), export.Omissions, export.Notices);
     }
 }

@@ -246,14 +246,15 @@ internal static class GroupApi
     }
 
     /// <summary>Works out the offsets of a reset, and changes nothing.</summary>
-    public static Task<GroupReset> PlanResetAsync(
+    public static async Task<GroupReset> PlanResetAsync(
         Session session, [AsParameters] ResetQuery query, CancellationToken cancellationToken)
     {
         ApiException.Require(
             query.To is "time" or "offset" or "shift" ? query.At is not null : query.At is null,
             "'at' is needed when 'to' is time, offset or shift, and only then.");
         ApiException.Require(
-            query.Partition is null || query.Topic is not null, "'partition' can be given only together with 'topic'.");
+            query.Partition is null || query.Topic is not null,
+            $"Partition {query.Partition} of which topic? Choose a topic too, or leave out the partition.");
         StartPosition? position = query.To switch
         {
             "earliest" => StartPosition.Earliest,
@@ -263,20 +264,23 @@ internal static class GroupApi
             "shift" => null,
             _ => throw new FormatException("'to' must be earliest, latest, time, offset or shift."),
         };
-        return GroupReset.PlanAsync(
+        var plan = await GroupReset.PlanAsync(
             session.Admin,
             query.Id,
             new ResetTarget(position, position is null ? NumberOf(NumberStyles.AllowLeadingSign) : 0),
             query.Topic is null ? null : [(query.Topic, query.Partition is { } only ? [only] : [])],
             cancellationToken);
+        return plan with { Preview = await plan.ReadPreviewAsync(session.Admin, cancellationToken) };
 
         long NumberOf(NumberStyles styles) => long.TryParse(query.At, styles, CultureInfo.InvariantCulture, out var at)
             ? at
             : throw new FormatException("'at' must be a whole number, and an offset cannot be below 0.");
     }
 
-    /// <summary>Commits offsets, such as the partitions of a preview, for a group that has no members.</summary>
-    public static async Task<NoContent> ResetAsync(Session session, string id, List<OffsetRequest> offsets)
+    /// <summary>Commits offsets, such as the partitions of a preview, for a group that has no members. With
+    /// 'preview', it is refused if the group has committed since, or a new offset is no longer in its log.</summary>
+    public static async Task<NoContent> ResetAsync(
+        Session session, string id, List<OffsetRequest> offsets, string? preview = null)
     {
         ApiException.Require(
             offsets.Count > 0 && offsets.All(offset => offset is { NewOffset: >= 0 }),
@@ -284,8 +288,18 @@ internal static class GroupApi
         // The coordinator itself refuses the commit while there are members.
         var reset = new GroupReset(id, Executed: false, MembersCount: 0, [.. offsets.Select(offset =>
             new ResetPartition(offset.Topic, offset.Partition, null, offset.NewOffset, null))]);
+        await ApiException.RequirePreviewAsync(
+            preview,
+            ReadPreviewAsync,
+            "Since the preview, the group has committed other offsets, or records at the new offsets were deleted.");
         await reset.ExecuteAsync(session.Admin, session.Ended);
         return TypedResults.NoContent();
+
+        async Task<string> ReadPreviewAsync()
+        {
+            var now = await reset.PlanAgainAsync(session.Admin, session.Ended);
+            return await now.ReadPreviewAsync(session.Admin, session.Ended);
+        }
     }
 
     // A survey of all groups would fail as a whole, and wait for the leaders that are gone.

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using FastLog.Client;
 using FastLog.Operations;
 using FastLog.Operations.Moves;
+using FastLog.Operations.Presence;
 using FastLog.WebConsole.Sessions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -31,7 +32,11 @@ internal sealed record MovePlan(
     IReadOnlyList<PartitionMove> Partitions,
     IReadOnlyList<BrokerShare> Brokers,
     [property: Description("The deleted topics that cannot be restored without the drained broker.")]
-    IReadOnlyList<string> DeletedTopics);
+    IReadOnlyList<string> DeletedTopics,
+    [property: Description("The broker that the way back uncordons, because the drain has cordoned it.")]
+    int? Uncordons,
+    [property: Description("Names this plan, for the request that begins it.")]
+    string Preview);
 
 /// <summary>The partitions of a plan, and how many bytes a second each broker may copy for them.</summary>
 internal sealed record MoveRequest(
@@ -42,7 +47,9 @@ internal sealed record MoveRequest(
     [property: Description("Whether the plan undoes the last one. A broker that it drained is uncordoned first.")]
     bool Undoes = false,
     [property: Description("Drain the broker although deleted topics cannot be restored without it.")]
-    bool IgnoresDeletedTopics = false);
+    bool IgnoresDeletedTopics = false,
+    [property: Description("The broker that is uncordoned first. Unlike 'undoes', it works in any broker's console.")]
+    int? Uncordons = null);
 
 /// <summary>The reassignment that this user began last, with the first reason why a part of it failed, and the broker
 /// that it cordoned. If it was 'interrupted', any of its partitions may or may not have moved.</summary>
@@ -69,6 +76,7 @@ internal static class MoveApi
     public static async Task<MovesState> DescribeAsync(
         Session session, [AsParameters] PageQuery query, CancellationToken cancellationToken)
     {
+        await RequireControllerAsync(session);
         var last = session.Move.Last;
         var moving = Reassignment.Ongoing(await session.Admin.ListPartitionReassignmentsAsync(cancellationToken));
         if (moving.Partitions.Count > 0)
@@ -94,13 +102,14 @@ internal static class MoveApi
     public static async Task<MovePlan> PlanAsync(
         Session session, [AsParameters] PlanQuery query, CancellationToken cancellationToken)
     {
-        var layout = await ReadLayoutAsync(session, cancellationToken);
+        await RequireControllerAsync(session);
+        var (layout, last) = (await ReadLayoutAsync(session, cancellationToken), session.Move.Last);
         var plan = query switch
         {
             { Plan: "balance" } => MovePlans.Balance(layout),
             { Plan: "drain", Broker: { } broker } => MovePlans.Drain(layout, broker),
             { Plan: "leaders" } => MovePlans.PreferredLeaders(layout),
-            { Plan: "undo" } => MovePlans.Undo(layout, session.Move.Last?.Moves.Partitions ?? throw NoLastMove()),
+            { Plan: "undo" } => MovePlans.Undo(layout, last?.Moves.Partitions ?? throw NoLastMove()),
             { Plan: "partition", Topic: { } topic, Partition: { } partition } =>
                 MovePlans.Place(layout, new(topic, partition), [.. query.Replicas.Split(',').Select(BrokerOf)]),
             { Plan: "topic", Topic: { } topic } => MovePlans.Spread(
@@ -113,7 +122,12 @@ internal static class MoveApi
                 + "topic and partition."),
         };
         var needing = await FindNeedingAsync(session, query.Plan == "drain" ? query.Broker : null, cancellationToken);
-        return new(plan.Partitions, layout.SharesAfter(plan.Partitions), needing);
+        var uncordons = query.Plan == "undo" && layout.Brokers.Any(one => one.Id == last?.Cordoned && one.IsCordoned)
+            ? last?.Cordoned
+            : null;
+        var preview = PreviewOf(layout, plan.Partitions, needing);
+        var shares = layout.SharesAfter(plan.Partitions);
+        return new(plan.Partitions, shares, [.. needing.Select(topic => topic.Name)], uncordons, preview);
 
         static ApiException NoLastMove() => new(
             StatusCodes.Status409Conflict,
@@ -125,28 +139,40 @@ internal static class MoveApi
             : throw new FormatException("Replicas and brokers are broker ids, separated by commas.");
     }
 
-    /// <summary>Begins the moves of a plan. It is refused if one of its partitions has moved since.</summary>
-    public static async Task<Accepted> BeginAsync(Session session, MoveRequest moves, IHostApplicationLifetime lifetime)
+    /// <summary>Begins the moves of a plan. It is refused if one of its partitions has moved since. With
+    /// 'preview', also if one of its topics was created again, a broker that is to get replicas has gone down or was
+    /// cordoned, or other deleted topics need the drained broker.</summary>
+    public static async Task<Accepted> BeginAsync(
+        Session session, MoveRequest moves, IHostApplicationLifetime lifetime, string? preview = null)
     {
         ApiException.Require(moves.ThrottleBytesPerSecond is not <= 0, "The throttle must be above 0.");
         ApiException.Require(
             moves.Partitions.Count > 0 && moves.Partitions.All(move => move is { NewReplicas.Count: > 0 }),
             "A plan needs partitions, and each of them needs new replicas.");
-        await using var admin = new AdminClient(session.Options);
-        var now = (await PartitionLookup.FindAllAsync(admin, session.Ended)).ToDictionary();
+        ApiException.Require(
+            moves.Drains is null || moves.Uncordons is null, "A plan cannot have both 'drains' and 'uncordons'.");
+        await RequireControllerAsync(session);
+        var layout = await ReadLayoutAsync(session, session.Ended);
+        var now = layout.Partitions.ToDictionary();
         foreach (var move in moves.Partitions)
         {
             if (!now.Remove(new(move.Topic, move.Partition), out var found)
                 || !found.Replicas.SequenceEqual(move.Replicas))
             {
-                throw new ApiException(
-                    StatusCodes.Status409Conflict,
-                    $"{move.Topic}-{move.Partition} has changed since the preview, or is hidden from you. Plan again.");
+                throw ApiException.PreviewChanged(
+                    $"{move.Topic}-{move.Partition} has changed since the preview, or is hidden from you.");
             }
         }
 
-        if (moves is { IgnoresDeletedTopics: false, Undoes: false }
-            && await FindNeedingAsync(session, moves.Drains, session.Ended) is [var first, ..])
+        var needing = await FindNeedingAsync(session, moves.Undoes ? null : moves.Drains, session.Ended);
+        if (preview is not null && preview != PreviewOf(layout, moves.Partitions, needing))
+        {
+            throw ApiException.PreviewChanged(
+                "Since the preview, a topic of the plan was created again, a broker that is to get replicas has "
+                + "changed its state, or other deleted topics need the drained broker.");
+        }
+
+        if (!moves.IgnoresDeletedTopics && needing is [{ Name: var first }, ..])
         {
             throw new ApiException(
                 StatusCodes.Status409Conflict,
@@ -161,16 +187,40 @@ internal static class MoveApi
     /// <summary>Cancels all moves that are not done, and removes the throttle.</summary>
     public static async Task<Reassignment> CancelAsync(Session session)
     {
+        await RequireControllerAsync(session);
         await using var admin = new AdminClient(session.Options);
         var plan = Reassignment.Cancel(await admin.ListPartitionReassignmentsAsync(session.Ended));
         session.Move.NoteCancelled(plan);
         return await new MoveRun(admin, null).CancelAsync(plan, session.Ended);
     }
 
-    private static async Task<List<string>> FindNeedingAsync(
-        Session session, int? drained, CancellationToken cancellationToken) => drained is { } id
-        ? [.. (await session.Admin.ListDeletedTopicsNeedingAsync([id], cancellationToken)).Select(topic => topic.Name)]
-        : [];
+    // The request itself names the replicas before and after. Leaders and sizes drift, and so are left out.
+    private static string PreviewOf(
+        ClusterLayout layout, IReadOnlyList<PartitionMove> moves, IReadOnlyList<DeletedTopic> needing)
+    {
+        var gaining = moves.SelectMany(move => move.NewReplicas.Except(move.Replicas)).ToHashSet();
+        return PreviewId.Of(
+        [
+            .. moves.Select(move => (object?[])[layout.TopicIds.GetValueOrDefault(move.Topic), move.Partition]),
+            .. layout.Brokers.Where(broker => !broker.IsOpen && gaining.Contains(broker.Id))
+                .Select(broker => (object?[])[broker.Id, broker.IsRunning, broker.IsCordoned]),
+            .. needing.Select(topic => (object?[])[topic.Id]),
+        ]);
+    }
+
+    // Only the active controller knows the moves. Asking for it would wait for a timeout, and then blame a broker.
+    private static async Task RequireControllerAsync(Session session)
+    {
+        if (LostQuorum.Of(await session.AttendanceAsync()) is { } lost)
+        {
+            throw new ApiException(
+                StatusCodes.Status503ServiceUnavailable, $"Reassignments need a controller, but {lost.Cause}.");
+        }
+    }
+
+    private static async Task<IReadOnlyList<DeletedTopic>> FindNeedingAsync(
+        Session session, int? drained, CancellationToken cancellationToken) =>
+        drained is { } id ? await session.Admin.ListDeletedTopicsNeedingAsync([id], cancellationToken) : [];
 
     private static async Task<ClusterLayout> ReadLayoutAsync(Session session, CancellationToken cancellationToken)
     {

@@ -14,8 +14,8 @@ namespace FastLog.WebConsole.Api;
 /// headers, and often its key and value, so they cannot be sent again.</summary>
 internal sealed record DeadLetterSettings(string? Topic, bool KafkaFormat);
 
-/// <summary>A record of the dead letter topic.</summary>
-internal sealed record LetterRequest(int Partition, long Offset);
+/// <summary>A record of the dead letter topic. With 'timestampMs', it is sent only if it has that time.</summary>
+internal sealed record LetterRequest(int Partition, long Offset, long? TimestampMs = null);
 
 /// <summary>Where a dead letter was written to again, or why it was not.</summary>
 internal sealed record LetterOutcome(int Partition, long Offset, DeliveryResult? Sent, string? Error);
@@ -58,11 +58,11 @@ internal static class QueueApi
         var group = await GroupLag.ReadAsync(session.Admin, id, session.Ended);
         await using var producer = session.NewProducer();
         List<LetterOutcome> outcomes = [];
-        foreach (var (partition, offset) in letters.Distinct())
+        foreach (var (partition, offset, shownMs) in letters.DistinctBy(one => (one.Partition, one.Offset)))
         {
             try
             {
-                var letter = await RecordApi.FindAsync(session, topic, partition, offset, session.Ended);
+                var letter = await RecordApi.FindAsync(session, topic, partition, offset, shownMs, session.Ended);
                 var (source, record) = DeadLetters.Restore(letter, group);
                 RecordApi.ProtectInternal(source, force: false);
                 // A producer would create a topic that is not there.

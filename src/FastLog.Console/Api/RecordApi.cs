@@ -127,7 +127,7 @@ internal static class RecordApi
         Session session, string topic, int partition, long offset, string part, CancellationToken cancellationToken)
     {
         ApiException.Require(part is "key" or "value", "A record's 'key' or 'value' can be downloaded.");
-        var record = await FindAsync(session, topic, partition, offset, cancellationToken);
+        var record = await FindAsync(session, topic, partition, offset, shownMs: null, cancellationToken);
         var bytes = (part == "key" ? record.Key : record.Value)?.ToArray() ?? [];
         return Results.File(bytes, Bytes, $"{topic}-{partition}-{offset}.{part}");
     }
@@ -162,7 +162,7 @@ internal static class RecordApi
 
     /// <summary>One record's key, value and headers, byte for byte and ready to be written again.</summary>
     public static async Task<ProducerRecord> FindAsync(
-        Session session, string topic, int partition, long offset, CancellationToken cancellationToken)
+        Session session, string topic, int partition, long offset, long? shownMs, CancellationToken cancellationToken)
     {
         var query = new RecordQuery(topic, "offset", $"{offset}", Partition: partition);
         query.Check();
@@ -179,6 +179,7 @@ internal static class RecordApi
                 (_, record) =>
                 {
                     found = record.Offset == offset ? CopyOf(record) : null;
+                    ResendApi.RequireShown(found is null ? null : shownMs, record.TimestampMs, topic);
                     return false;
                 },
                 decoder: null,

@@ -37,7 +37,7 @@ internal static class ResendApi
 
     /// <summary>Writes a record again with the current time, to its own topic or to the topic 'to'. By default it
     /// keeps its partition if topic and key stay the same, and is otherwise partitioned by its key. An internal
-    /// topic needs 'force'.</summary>
+    /// topic needs 'force'. With 'timestampMs', the record is sent only if it has that time.</summary>
     public static async Task<DeliveryResult> ResendAsync(
         Session session,
         string topic,
@@ -45,12 +45,13 @@ internal static class ResendApi
         long offset,
         ResendRequest edits,
         string? to = null,
-        bool force = false)
+        bool force = false,
+        long? timestampMs = null)
     {
         to ??= topic;
         RecordApi.ProtectInternal(to, force);
         ApiException.Require(edits.Partition is not < 0, "'partition' cannot be below 0.");
-        var original = await RecordApi.FindAsync(session, topic, partition, offset, session.Ended);
+        var original = await RecordApi.FindAsync(session, topic, partition, offset, timestampMs, session.Ended);
         // The original's producer may have another partitioner, and a key's records must stay in order.
         var target = edits.Partition ?? (to == topic && edits.Key is null ? partition : (int?)null);
         // A producer would create a topic that is not there.
@@ -64,6 +65,16 @@ internal static class ResendApi
         };
         await using var producer = session.NewProducer();
         return await producer.ProduceAsync(to, record, session.Ended);
+    }
+
+    /// <summary>A topic that is created again has the same offsets, so the time says which record was shown.</summary>
+    public static void RequireShown(long? shownMs, long timestampMs, string topic)
+    {
+        if (shownMs is not null && shownMs != timestampMs)
+        {
+            throw ApiException.PreviewChanged(
+                $"{topic} now has another record at that offset than the one that was shown. Load its records again.");
+        }
     }
 
     private static async Task<byte[]?> EditAsync(

@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using FastLog.Client;
 using FastLog.Operations;
 using FastLog.Operations.Moves;
+using FastLog.Operations.Usage;
 using FastLog.WebConsole.Sessions;
 using FastLog.WebConsole.Views;
 using Microsoft.AspNetCore.Builder;
@@ -38,6 +39,16 @@ internal sealed record TopicState(TopicRow Topic, Paged<PartitionRow> Partitions
 /// leaves out a partition whose end is not known.</summary>
 internal sealed record ConsumerRow(string Id, string Type, string State, long? Lag, bool IsPartial);
 
+/// <summary>Who has lately used a topic, and for how long it could be restored after its deletion. 'keptMs' is 0 if it
+/// would be erased at once, and null if that is not known.</summary>
+internal sealed record DeletionPreview(IReadOnlyList<TopicUse> Use, long? KeptMs, string Preview);
+
+/// <summary>The records of a partition that lie before an offset.</summary>
+internal sealed record RecordsBefore(int Partition, long Offset);
+
+/// <summary>The records that a topic has now. Their count comes from offsets, so it can be too high.</summary>
+internal sealed record EmptyingPreview(IReadOnlyList<RecordsBefore> Partitions, long Records, string Preview);
+
 /// <summary>Topics and their partitions.</summary>
 internal static class TopicApi
 {
@@ -48,10 +59,13 @@ internal static class TopicApi
         api.MapGet("/topics", ListAsync);
         api.MapPost("/topics", CreateAsync);
         api.MapGet("/topics/{topic}", DescribeAsync);
+        api.MapGet("/topics/{topic}/deletion", PlanDeletionAsync);
         api.MapDelete("/topics/{topic}", DeleteAsync);
         api.MapPost("/topics/{topic}/partitions", AddPartitionsAsync);
         api.MapGet("/topics/{topic}/consumers", ConsumersAsync);
         api.MapDelete("/topics/{topic}/records", EmptyAsync);
+        api.MapGet("/topics/{topic}/emptying", PlanEmptyingAsync);
+        api.MapPost("/topics/{topic}/emptying", EmptyAsPreviewedAsync);
     }
 
     /// <summary>Lists topics. 'show' is user, all, under-replicated or offline; 'sort' is name, size, partitions,
@@ -124,10 +138,24 @@ internal static class TopicApi
         TopicAndPartition KeyOf(PartitionMetadata partition) => new(topic, partition.Index);
     }
 
-    /// <summary>Deletes a topic, which is kept for a restore; an internal one only with 'force'.</summary>
-    public static async Task<NoContent> DeleteAsync(Session session, string topic, bool force = false)
+    /// <summary>Says what the deletion of a topic would do, and changes nothing.</summary>
+    public static async Task<DeletionPreview> PlanDeletionAsync(
+        Session session, string topic, CancellationToken cancellationToken)
+    {
+        var plan = await TopicDeletion.PlanAsync(session.Admin, topic, purges: false, cancellationToken);
+        return new(await TopicUsers.FindAsync(session.Admin, topic, cancellationToken), plan.KeptMs, plan.Preview);
+    }
+
+    /// <summary>Deletes a topic, which is kept for a restore; an internal one only with 'force'. With 'preview', it is
+    /// refused if the name is another topic's by now, or the topic would be kept for another time.</summary>
+    public static async Task<NoContent> DeleteAsync(
+        Session session, string topic, bool force = false, string? preview = null)
     {
         InternalTopics.Protect(topic, force, Force);
+        await ApiException.RequirePreviewAsync(
+            preview,
+            async () => (await TopicDeletion.PlanAsync(session.Admin, topic, purges: false, session.Ended)).Preview,
+            $"Since the preview, {topic} was created again, or the time for which it can be restored has changed.");
         await session.Admin.DeleteTopicAsync(topic, session.Ended);
         return TypedResults.NoContent();
     }
@@ -151,10 +179,37 @@ internal static class TopicApi
     /// that fails says so in its 'error'. Nothing is deleted while a partition is offline.</summary>
     public static async Task<RecordDeletion> EmptyAsync(Session session, string topic, bool force = false)
     {
-        InternalTopics.Protect(topic, force, Force);
-        await TopicMirrors.ProtectAsync(session.Admin, topic, session.Ended);
-        var plan = await RecordDeletion.PlanAsync(session.Admin, (topic, []), StartPosition.Latest, session.Ended);
+        var plan = await FindRecordsAsync(session, topic, force);
         return await plan.ExecuteAsync(session.Admin, session.Ended);
+    }
+
+    /// <summary>Says up to which offsets a topic would be emptied, and changes nothing.</summary>
+    public static async Task<EmptyingPreview> PlanEmptyingAsync(Session session, string topic, bool force = false)
+    {
+        // The id comes first. Otherwise the offsets of a topic that is replaced just now would get the new one's id.
+        var id = (await session.Admin.DescribeTopicAsync(topic, session.Ended)).Id;
+        var all = (await FindRecordsAsync(session, topic, force)).Partitions;
+        List<RecordsBefore> ends = [.. all.Select(one => new RecordsBefore(one.Partition, one.NewStartOffset))];
+        return new(ends, all.Sum(one => one.NewStartOffset - one.StartOffset), PreviewOf(id, ends));
+    }
+
+    /// <summary>Deletes the records of a preview, whose 'partitions' are the body. Newer records stay. A partition that
+    /// fails says so in its 'error'.</summary>
+    public static async Task<RecordDeletion> EmptyAsPreviewedAsync(
+        Session session, string topic, List<RecordsBefore> partitions, string preview, bool force = false)
+    {
+        ApiException.Require(
+            partitions.All(one => one is { Offset: >= 0 }), "Each partition needs an offset of 0 or more.");
+        var all = await FindRecordsAsync(session, topic, force);
+        await ApiException.RequirePreviewAsync(
+            preview,
+            async () => PreviewOf((await session.Admin.DescribeTopicAsync(topic, session.Ended)).Id, partitions),
+            $"{topic} was created again since the preview, or these are not the preview's offsets.");
+        var previewed =
+            from now in all.Partitions
+            join shown in partitions on now.Partition equals shown.Partition
+            select RecordDeletion.Plan(new(topic, now.Partition), now.StartOffset, now.EndOffset, shown.Offset);
+        return await new RecordDeletion(false, [.. previewed]).ExecuteAsync(session.Admin, session.Ended);
     }
 
     /// <summary>Adds partitions to a topic; to an internal one only with 'force'.</summary>
@@ -165,4 +220,14 @@ internal static class TopicApi
         await session.Admin.CreatePartitionsAsync(topic, partitions.Count, cancellationToken: session.Ended);
         return TypedResults.NoContent();
     }
+
+    private static async Task<RecordDeletion> FindRecordsAsync(Session session, string topic, bool force)
+    {
+        InternalTopics.Protect(topic, force, Force);
+        await TopicMirrors.ProtectAsync(session.Admin, topic, session.Ended);
+        return await RecordDeletion.PlanAsync(session.Admin, (topic, []), StartPosition.Latest, session.Ended);
+    }
+
+    private static string PreviewOf(Guid topicId, List<RecordsBefore> partitions) =>
+        PreviewId.Of([[topicId], .. partitions.Select(one => (object?[])[one.Partition, one.Offset])]);
 }

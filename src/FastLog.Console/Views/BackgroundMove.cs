@@ -32,7 +32,7 @@ internal sealed class BackgroundMove(ClientOptions options, string user, LastMov
         var cordoned = drained is { } id && DrainCordon.IsWanted(plan, id) ? drained : null;
         try
         {
-            if (request.Undoes && before?.Cordoned is { } earlier)
+            if ((request.Uncordons ?? (request.Undoes ? before?.Cordoned : null)) is { } earlier)
             {
                 await TryCordonAsync(admin, earlier, isCordoned: false, stopping);
             }

@@ -27,6 +27,10 @@ public sealed record GroupReset(
     [JsonInclude]
     public string? Time { get; private init; }
 
+    /// <summary>Names this plan, for a confirmation. Only the console's API has it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Preview { get; init; }
+
     /// <summary>Whether it must be a share group, which also makes one of a group that does not exist yet.</summary>
     private bool IsShareWanted { get; init; }
 
@@ -82,6 +86,40 @@ public sealed record GroupReset(
             ? throw new KafkaException(
                 ErrorCode.GroupIdNotFound, $"group {GroupId} is a {other.Type} group, not a share group")
             : this with { IsShareWanted = true };
+
+    /// <summary>The <see cref="PreviewId"/> of this plan. The ends of the logs are no part of it.</summary>
+    public async Task<string> ReadPreviewAsync(AdminClient admin, CancellationToken cancellationToken)
+    {
+        List<object?[]> facts = [[GroupId]];
+        foreach (var ofTopic in Partitions.GroupBy(one => one.Topic))
+        {
+            var topic = await admin.DescribeTopicAsync(ofTopic.Key, cancellationToken).ConfigureAwait(false);
+            facts.AddRange(
+                ofTopic.Select(one => (object?[])[topic.Id, one.Partition, one.CurrentOffset, one.NewOffset]));
+        }
+
+        return PreviewId.Of(facts);
+    }
+
+    /// <summary>The plan for the same new offsets, from what is committed now. An offset whose records have been
+    /// deleted since becomes the start of its log, as in any plan.</summary>
+    public async Task<GroupReset> PlanAgainAsync(AdminClient admin, CancellationToken cancellationToken)
+    {
+        var wanted = Partitions.ToLookup(one => (one.Topic, one.Partition), one => one.NewOffset);
+        var topics = Partitions.GroupBy(one => one.Topic, one => one.Partition)
+            .Select(topic => (topic.Key, (IReadOnlyList<int>)[.. topic]));
+        var earliest = await PlanAsync(admin, GroupId, new(StartPosition.Earliest, 0), [.. topics], cancellationToken)
+            .ConfigureAwait(false);
+        return earliest with
+        {
+            Partitions =
+            [
+                .. earliest.Partitions.SelectMany(
+                    one => wanted[(one.Topic, one.Partition)],
+                    (one, offset) => one with { NewOffset = Math.Max(offset, one.NewOffset) }),
+            ],
+        };
+    }
 
     /// <summary>Commits the new offsets.</summary>
     /// <exception cref="KafkaException">NonEmptyGroup: it has members, or one joined meanwhile; others.</exception>

@@ -15,6 +15,9 @@ public sealed record ClusterLayout(
     IReadOnlyList<PartitionReassignment> Ongoing,
     ReplicaSizes Sizes)
 {
+    /// <summary>The ids of the topics, by their names.</summary>
+    public IReadOnlyDictionary<string, Guid> TopicIds { get; private init; } = new Dictionary<string, Guid>();
+
     /// <summary>The racks that should lead, for the topics that name some.</summary>
     internal Dictionary<string, LeaderPreference> Preferences { get; init; } = [];
 
@@ -22,7 +25,8 @@ public sealed record ClusterLayout(
     public static async Task<ClusterLayout> ReadAsync(AdminClient admin, CancellationToken cancellationToken)
     {
         var brokers = await admin.DescribeBrokersAsync(cancellationToken).ConfigureAwait(false);
-        var partitions = await PartitionLookup.FindAllAsync(admin, cancellationToken).ConfigureAwait(false);
+        var listed = await admin.ListTopicsAsync(cancellationToken).ConfigureAwait(false);
+        var partitions = PartitionLookup.AllOf(listed);
         var topics = partitions.Select(item => item.Partition.Topic);
         return new(
             [
@@ -33,6 +37,7 @@ public sealed record ClusterLayout(
             await admin.ListPartitionReassignmentsAsync(cancellationToken).ConfigureAwait(false),
             await ReplicaSizes.ReadAsync(admin, cancellationToken).ConfigureAwait(false))
         {
+            TopicIds = listed.ToDictionary(topic => topic.Name, topic => topic.Id),
             Preferences = await TopicPreferences.ReadAsync(admin, topics, cancellationToken).ConfigureAwait(false),
         };
     }

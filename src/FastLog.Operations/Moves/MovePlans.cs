@@ -67,15 +67,24 @@ public static class MovePlans
         To(layout, layout.Placed().ToDictionary(placed => placed.Partition, placed => placed.Replicas));
 
     /// <summary>Puts partitions back where they were before they moved. One whose move failed counts only if it has
-    /// arrived all the same. If it lies elsewhere, somebody else has put it there.</summary>
+    /// arrived all the same. If it lies elsewhere, somebody else has put it there. One that lies where it was is left
+    /// alone, whoever leads it.</summary>
     public static Reassignment Undo(ClusterLayout layout, IEnumerable<PartitionMove> moved)
     {
-        var back =
+        var undone = (
             from move in moved
             join now in layout.Partitions on new TopicAndPartition(move.Topic, move.Partition) equals now.Partition
+            where !now.Metadata.Replicas.SequenceEqual(move.Replicas)
             where move.Error is null || now.Metadata.Replicas.ToHashSet().SetEquals(move.NewReplicas)
-            select (now.Partition, move.Replicas);
-        return To(layout, back.ToDictionary());
+            select (now.Partition, move)).ToDictionary();
+        var plan = To(layout, undone.ToDictionary(pair => pair.Key, pair => pair.Value.Replicas));
+        return new(false, [.. plan.Partitions.Select(back =>
+            WasLedByAnother(undone[new(back.Topic, back.Partition)]) && back.NewReplicas.Contains(back.Leader)
+                ? back with { NewLeader = back.Leader }
+                : back)]);
+
+        // Electing the preferred leader would then be a change of its own, and no part of the way back.
+        static bool WasLedByAnother(PartitionMove move) => move.Leader >= 0 && move.Leader != move.Replicas[0];
     }
 
     /// <summary>Puts one partition on these brokers, and has the first one lead it if its preference allows.</summary>

@@ -58,6 +58,14 @@ public sealed record RestartPlan(RestartRequest Request, ClusterState Cluster)
             $"Node {id} is left out: it is neither a voter nor a broker with this listener, so its host is unknown."),
     ];
 
+    /// <summary>The <see cref="PreviewId"/>. The order is no part of it, since it follows the active controller.
+    /// </summary>
+    public string Preview => PreviewId.Of(
+    [
+        .. Pending.Select(node => (object?[])[node.Id, Request.Template.For(node), node.Outage]),
+        .. Refusals.Select(refusal => (object?[])[refusal]),
+    ]);
+
     private IEnumerable<NodeState> Chosen =>
         HeededIn(Cluster).Where(node => Request.NodeIds.Count == 0 || Request.NodeIds.Contains(node.Id));
 

@@ -8,6 +8,9 @@ namespace FastLog.Operations.Teams;
 /// <param name="Omissions">What it lacks because the user may not read it.</param>
 public sealed record TeamExport(TeamFile File, IReadOnlyList<string> Omissions)
 {
+    /// <summary>The prefixes and users for which nothing was found, each as a sentence.</summary>
+    public IReadOnlyList<string> Notices { get; private init; } = [];
+
     /// <summary>Reads the topics with these prefixes, and the ACLs and quotas of these users. With neither it reads
     /// everything, and the configs of all brokers too.</summary>
     /// <exception cref="KafkaException">No broker answers.</exception>
@@ -19,7 +22,7 @@ public sealed record TeamExport(TeamFile File, IReadOnlyList<string> Omissions)
     {
         var survey = new TeamSurvey(admin, cancellationToken);
         var isAll = prefixes.Count == 0 && users.Count == 0;
-        var principals = users.Select(user => KafkaPrincipal.Parse(user) ?? KafkaPrincipal.User(user)).ToHashSet();
+        var principals = users.Select(PrincipalOf).ToHashSet();
         var topics = await survey.ReadTopicsAsync(
                 name => isAll || prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)), _ => true)
             .ConfigureAwait(false);
@@ -38,7 +41,19 @@ public sealed record TeamExport(TeamFile File, IReadOnlyList<string> Omissions)
                     isAll || (quota.Entity.User?.Name is { } user && principals.Contains(KafkaPrincipal.User(user)))),
             ],
         };
-        return new(file, survey.Refusals);
+        var found = file.Acls.Select(acl => PrincipalOf(acl.Principal))
+            .Concat(file.Quotas.Select(quota => quota.Entity.User?.Name).OfType<string>().Select(KafkaPrincipal.User));
+        return new(file, survey.Refusals)
+        {
+            Notices =
+            [
+                .. prefixes.Where(prefix => !topics.Any(one => one.Name.StartsWith(prefix, StringComparison.Ordinal)))
+                    .Select(prefix => $"no topic that you may describe begins with '{prefix}'"),
+                .. users.ExceptBy(found, PrincipalOf).Select(user => $"no ACL or quota of the user '{user}' was found"),
+            ],
+        };
+
+        static KafkaPrincipal PrincipalOf(string user) => KafkaPrincipal.Parse(user) ?? KafkaPrincipal.User(user);
     }
 
     /// <summary>Whether a config of all brokers may go to another cluster. Controllers store a minimum of 1 by

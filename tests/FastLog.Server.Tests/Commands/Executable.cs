@@ -17,27 +17,39 @@ internal sealed class Executable(string folder)
             File.CreateSymbolicLink(path, Checkout.Executable);
         }
 
-        var start = new ProcessStartInfo(path, words[1..])
-        {
-            WorkingDirectory = folder,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        foreach (var name in start.Environment.Keys.ToList())
-        {
-            if (name.StartsWith("FASTLOG_", StringComparison.Ordinal)
-                || name.StartsWith("KAFKA_", StringComparison.Ordinal))
+        return Start(new ProcessStartInfo(path, words[1..]));
+    }
+
+    /// <summary>Runs shell words after fastlog at a terminal, does something while it asks, and answers yes.</summary>
+    public async Task<(int ExitCode, string Text)> AgreeAtTerminalAsync(string words, Func<Task> meanwhile)
+    {
+        using var process = Start(
+            new ProcessStartInfo("script", ["-qec", $"'{Checkout.Executable}' {words}", "/dev/null"])
             {
-                start.Environment.Remove(name);
-            }
-        }
-
-        foreach (var (name, value) in Variables.Append(new("XDG_CONFIG_HOME", folder)))
+                RedirectStandardInput = true,
+                Environment = { ["SHELL"] = "/bin/sh", ["TERM"] = "dumb" },
+            });
+        try
         {
-            start.Environment[name] = value;
-        }
+            using var limit = new CancellationTokenSource(4 * Wait.Limit);
+            var (text, buffer) = ("", new char[1024]);
+            while (!text.Contains("[y/N]", StringComparison.Ordinal))
+            {
+                var count = await process.StandardOutput.ReadAsync(buffer, limit.Token);
+                Assert.True(count > 0, $"{words} did not ask: {text}");
+                text += new string(buffer, 0, count);
+            }
 
-        return Process.Start(start)!;
+            await meanwhile();
+            await process.StandardInput.WriteLineAsync("y");
+            text += await process.StandardOutput.ReadToEndAsync(limit.Token);
+            await process.WaitForExitAsync(limit.Token);
+            return (process.ExitCode, text);
+        }
+        finally
+        {
+            process.Kill(entireProcessTree: true);
+        }
     }
 
     public async Task<(int ExitCode, string Output, string Errors)> RunAsync(string line)
@@ -67,5 +79,25 @@ internal sealed class Executable(string folder)
         var (exitCode, output, errors) = await RunAsync(line);
         Assert.True(exitCode == 0, $"{line} ended with {exitCode}: {output}{errors}");
         return output;
+    }
+
+    private Process Start(ProcessStartInfo start)
+    {
+        (start.WorkingDirectory, start.RedirectStandardOutput, start.RedirectStandardError) = (folder, true, true);
+        foreach (var name in start.Environment.Keys.ToList())
+        {
+            if (name.StartsWith("FASTLOG_", StringComparison.Ordinal)
+                || name.StartsWith("KAFKA_", StringComparison.Ordinal))
+            {
+                start.Environment.Remove(name);
+            }
+        }
+
+        foreach (var (name, value) in Variables.Append(new("XDG_CONFIG_HOME", folder)))
+        {
+            start.Environment[name] = value;
+        }
+
+        return Process.Start(start)!;
     }
 }

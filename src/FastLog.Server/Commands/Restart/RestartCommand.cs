@@ -55,6 +55,17 @@ internal static class RestartCommand
             {
                 return Decline("the answer was not yes");
             }
+
+            var now = plan with { Cluster = await reader.ReadForPlanAsync(cancellationToken).ConfigureAwait(false) };
+            if (now.Cluster.Problem is { } lately)
+            {
+                return Decline(ShownText.Of(lately));
+            }
+
+            if (!Confirmation.StillHolds(plan.Preview, now.Preview, "nothing was restarted: the plan has changed"))
+            {
+                return CommandLine.FailedExitCode;
+            }
         }
 
         var run = new RestartRun(plan, reader, Console.Error);

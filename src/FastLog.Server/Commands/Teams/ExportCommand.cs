@@ -31,11 +31,12 @@ internal static class ExportCommand
         command.SetRun(async (parsed, cancellationToken) =>
         {
             await using var admin = ClientCommand.Connect(parsed);
-            var (file, omissions) = await TeamExport
+            var export = await TeamExport
                 .ReadAsync(admin, parsed.GetValue(prefixes)!, parsed.GetValue(users)!, cancellationToken)
                 .ConfigureAwait(false);
+            var (file, omissions) = export;
             CommandOutput.Write(file.ToDocument(), parsed.GetValue(json), (_, to) => to.Write(file.ToYaml()));
-            Notices.Tell(omissions.Select(omission => $"the file is incomplete: {omission}"));
+            Notices.Tell(omissions.Select(omission => $"the file is incomplete: {omission}").Concat(export.Notices));
             return omissions.Count == 0 ? 0 : CommandLine.WarningExitCode;
         });
         return command;

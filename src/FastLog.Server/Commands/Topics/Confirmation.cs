@@ -38,4 +38,18 @@ internal static class Confirmation
             .ConfigureAwait(false);
         return answer?.Trim().ToUpperInvariant() is "Y" or "YES";
     }
+
+    /// <summary>A question can stay open for hours, and its yes holds only for what it showed.</summary>
+    /// <param name="shown">The <see cref="Operations.PreviewId"/> from before the question.</param>
+    /// <param name="now">The one from after the answer.</param>
+    /// <param name="refusal">What is printed if they differ: what was not done, and what has changed.</param>
+    public static bool StillHolds(string shown, string now, string refusal)
+    {
+        if (shown != now)
+        {
+            CommandLine.Fail($"{refusal} since the question. Run the command again", CommandLine.FailedExitCode);
+        }
+
+        return shown == now;
+    }
 }

@@ -66,11 +66,21 @@ internal static class DeleteTopicCommand
     private static async Task<bool> AskAsync(
         AdminClient admin, string name, bool purges, CancellationToken cancellationToken)
     {
+        var plan = await TopicDeletion.PlanAsync(admin, name, purges, cancellationToken).ConfigureAwait(false);
         var lines = await TopicUsers.DescribeAsync(admin, name, cancellationToken).ConfigureAwait(false);
         return await Confirmation.AskAsync(
-            [$"topic {name}:", .. lines.DefaultIfEmpty("no recent use was found").Select(line => $"  {line}")],
-            purges ? $"Erase topic {name} for good?" : $"Delete topic {name}?",
-            cancellationToken).ConfigureAwait(false);
+                [$"topic {name}:", .. lines.DefaultIfEmpty("no recent use was found").Select(line => $"  {line}")],
+                plan.KeptMs switch
+                {
+                    null => $"Delete topic {name}?",
+                    0 => $"Erase topic {name} for good?",
+                    { } keptMs => $"Delete topic {name}? It can be restored for {Age.Show(keptMs)}.",
+                },
+                cancellationToken).ConfigureAwait(false)
+            && Confirmation.StillHolds(
+                plan.Preview,
+                (await TopicDeletion.PlanAsync(admin, name, purges, cancellationToken).ConfigureAwait(false)).Preview,
+                $"topic {name} was not deleted: it was created again, or its time for a restore has changed");
     }
 
     // It only adds notices, so its failure neither stops a deletion nor makes one look failed.

@@ -69,7 +69,7 @@ export const Check = ({ label, initial, ...rest }: CheckProps) => (
   </label>
 );
 
-type FormProps = {
+export type FormProps = {
   submit: string;
   /** Does it, and may return a sentence that says what was done. */
   run: (values: Values) => Promise<string | void> | void;
@@ -131,34 +131,33 @@ export function Dialog(props: {
   );
 }
 
-/** A button that opens a form. A read-only console has none, nor has a user who lacks the right that it needs. */
-export function Action({
-  label,
-  title = label,
-  submit = label,
-  primary,
-  needs,
-  ...form
-}: Omit<FormProps, "submit"> & {
-  label: string;
-  title?: string;
-  submit?: string;
-  primary?: boolean;
-  needs?: keyof Rights;
-}) {
+type OpenerProps = { label: string; title?: string; needs?: keyof Rights };
+
+/** A button that opens a dialog. A read-only console has none, nor has a user who lacks the right that it needs. */
+export function Opener(props: OpenerProps & { look: string; children: (close: () => void) => Children }) {
+  const { label, title = label, needs } = props;
   const [open, setOpen] = useState(false);
   const rights = useContext(RightsContext);
   if (useContext(SessionContext).readOnly || (needs && rights?.[needs] === false)) return null;
   return (
     <>
-      <button class={primary ? "primary" : form.confirm ? "danger" : ""} onClick={() => setOpen(true)}>
+      <button class={props.look} onClick={() => setOpen(true)}>
         {label}
       </button>
       {open && (
         <Dialog title={title} onClose={() => setOpen(false)}>
-          {(close) => <Form {...form} submit={submit} close={close} />}
+          {props.children}
         </Dialog>
       )}
     </>
   );
 }
+
+type ActionProps = Omit<FormProps, "submit"> & OpenerProps & { submit?: string; primary?: boolean };
+
+/** A button that opens a form. */
+export const Action = ({ label, title, submit = label, primary, needs, ...form }: ActionProps) => (
+  <Opener label={label} title={title} needs={needs} look={primary ? "primary" : form.confirm ? "danger" : ""}>
+    {(close) => <Form {...form} submit={submit} close={close} />}
+  </Opener>
+);

@@ -1,8 +1,9 @@
 import { useContext, useState } from "preact/hooks";
 import { get, send, SessionContext } from "../api";
-import { plural } from "../format";
-import { Action, Check, Field, Form, type Values } from "../parts/forms";
+import { plural, sentence } from "../format";
+import { Action, Check, Field, Form, type Values, valuesOf } from "../parts/forms";
 import { Badge, Card, Heading, Missing, Tabs } from "../parts/layout";
+import { Preview, useAsked } from "../parts/preview";
 import { LongTable } from "../parts/tables";
 
 type Change = Record<"action" | "kind" | "name", string> & Record<"setting" | "before" | "after", string | null>;
@@ -15,10 +16,12 @@ type Result = {
   problems: string[];
   executed: boolean;
 };
-type Request = { file: string; prune: Record<"configs" | "acls" | "quotas", boolean> };
-type Exported = { file: string; omissions: string[] };
+type Exported = { file: string; omissions: string[]; notices: string[] };
 
 const example = "topics:\n  - name: orders\n    partitions: 6\n    configs:\n      retention.ms: 86400000";
+
+/** What was typed stays while the user looks at other views. A logout loads the page again, and so ends it. */
+const drafts: Record<"apply" | "export", Values> = { apply: {}, export: {} };
 
 export const Files = () => (
   <>
@@ -30,32 +33,50 @@ export const Files = () => (
   </>
 );
 
+const prunable = {
+  configs: "Remove configs of its topics that it lacks",
+  acls: "Remove ACLs of its users on its resources that it lacks",
+  quotas: "Remove quotas of its users that it lacks",
+};
+
 function Apply() {
-  const [shown, show] = useState<{ request: Request; result: Result } | undefined>(undefined);
-  async function run(request: Request, execute: boolean) {
-    show({ request, result: await send<Result>("POST", "apply", { ...request, execute }) });
-  }
-  function compare({ file, configs, acls, quotas }: Values) {
-    show(undefined);
-    return run({ file, prune: { configs: !!configs, acls: !!acls, quotas: !!quotas } }, false);
-  }
+  const [asked, form] = useAsked();
+  const keep = (event: Event) => (drafts.apply = valuesOf((event.target as HTMLInputElement).form!));
   return (
     <>
-      {/* A difference holds only for the text that it was made from. */}
-      <section class="card padded" onInput={() => show(undefined)}>
-        <Form submit="Show difference" run={compare}>
-          <Field label="File" name="file" rows={14} placeholder={example} required />
-          <Check name="configs" label="Remove configs of its topics that it lacks" />
-          <Check name="acls" label="Remove ACLs of its users on its resources that it lacks" />
-          <Check name="quotas" label="Remove quotas of its users that it lacks" />
-        </Form>
+      <section class="card padded" onInput={keep}>
+        <form class="stack" {...form}>
+          <Field label="File" name="file" rows={14} placeholder={example} initial={drafts.apply.file} required />
+          {Object.entries(prunable).map(([name, label]) => (
+            <Check name={name} label={label} initial={!!drafts.apply[name]} />
+          ))}
+          <div class="row end">
+            <button class="primary">Show difference</button>
+          </div>
+        </form>
       </section>
-      {shown && <Difference {...shown.result} apply={() => run(shown.request, true)} />}
+      {asked && <Comparison key={asked.key} values={asked.values} />}
     </>
   );
 }
 
-type DifferenceProps = Result & { apply: () => Promise<void> };
+function Comparison({ values: { file, configs, acls, quotas } }: { values: Values }) {
+  const [outcome, setOutcome] = useState<Result | undefined>(undefined);
+  const request = { file, prune: { configs: !!configs, acls: !!acls, quotas: !!quotas } };
+  if (outcome) return <Difference {...outcome} />;
+  return (
+    <Preview read={() => send<Result & { preview: string }>("POST", "apply", request)}>
+      {(shown, confirm) => (
+        <Difference
+          {...shown}
+          apply={() => confirm<Result>("POST", "apply", { ...request, execute: true }).then(setOutcome)}
+        />
+      )}
+    </Preview>
+  );
+}
+
+type DifferenceProps = Result & { apply?: () => Promise<void> };
 
 const Difference = ({ changes, kept, left, warnings, notices, problems, executed, apply }: DifferenceProps) => (
   <>
@@ -68,7 +89,7 @@ const Difference = ({ changes, kept, left, warnings, notices, problems, executed
     <Card
       title={executed ? `Made ${plural(changes.length, "change")}` : "Difference"}
       tools={
-        !executed &&
+        apply &&
         !problems.length &&
         changes.length > 0 && (
           <Action primary label={`Make ${plural(changes.length, "change")}`} submit="Apply" run={apply}>
@@ -98,17 +119,27 @@ const Difference = ({ changes, kept, left, warnings, notices, problems, executed
 
 function Export() {
   const [exported, show] = useState<Exported | undefined>(undefined);
+  function onInput(event: Event) {
+    drafts.export = valuesOf((event.target as HTMLInputElement).form!);
+    show(undefined);
+  }
   return (
     <>
-      <section class="card padded">
+      <section class="card padded" onInput={onInput}>
         <Form submit="Write file" run={async (query) => show(await get<Exported>("export", query))}>
-          <Field label="Topics that begin with" name="prefix" />
-          <Field label="ACLs and quotas of user" name="user" hint="Leave both empty to export everything." />
+          <Field label="Topics that begin with" name="prefix" initial={drafts.export.prefix} />
+          <Field
+            label="ACLs and quotas of user"
+            name="user"
+            initial={drafts.export.user}
+            hint="Leave both empty to export everything."
+          />
         </Form>
       </section>
       {exported && (
         <>
           <Missing title="The file is incomplete." reasons={exported.omissions} />
+          <Missing title="Check the spelling." reasons={exported.notices.map(sentence)} />
           <Card
             title="cluster.yaml"
             tools={

@@ -1,9 +1,10 @@
-import { send, useApi } from "../api";
-import { bytes, count, sentence, time } from "../format";
+import { get, type Paged, send, useApi } from "../api";
+import { bytes, count, duration, sentence, time } from "../format";
 import { Action, Field } from "../parts/forms";
-import { Badge, Heading, Loaded } from "../parts/layout";
+import { Badge, Heading } from "../parts/layout";
+import { type Confirm, PreviewedAction } from "../parts/preview";
 import { List } from "../parts/tables";
-import { go } from "../route";
+import { go, link } from "../route";
 
 type DeletedTopic = {
   name: string;
@@ -15,20 +16,64 @@ type DeletedTopic = {
   problem: string | null;
 };
 
-/** What somebody should know before deleting a topic. */
-export function RecentUse({ path }: { path: string }) {
-  const answer = useApi<string[]>(`${path}/recent-use`, {}, 0);
-  return (
-    <Loaded answer={answer}>
-      {(lines) => (
-        <ul aria-label="Recent use">
-          {(lines.length ? lines : ["no recent use was found"]).map((line) => (
-            <li>{sentence(line)}</li>
-          ))}
-        </ul>
-      )}
-    </Loaded>
+type Deletion = { use: { text: string; atMs: number | null }[]; keptMs: number | null; preview: string };
+
+const Kept = ({ keptMs }: Deletion) =>
+  keptMs === 0 ? (
+    <p class="notice warn">
+      It is erased at once, and cannot be restored. This cluster keeps no deleted topics: delete.topic.retention.ms is
+      0, or one of its nodes runs Kafka or FastLog before 0.9.0.
+    </p>
+  ) : keptMs === null ? (
+    <p class="notice warn">Clients lose it at once. A broker of an earlier release does not say whether it is kept.</p>
+  ) : (
+    <p>Clients lose it at once. You can restore it for {duration(keptMs)}, unless the disks need its space earlier.</p>
   );
+
+export function DeleteTopic({ name, path, mirror }: { name: string; path: string; mirror?: string }) {
+  async function run(_: Deletion, confirm: Confirm) {
+    await confirm("DELETE", path);
+    go("topics");
+    return `Deleted ${name}.`;
+  }
+  return (
+    <PreviewedAction
+      label="Delete"
+      title={`Delete ${name}`}
+      name={name}
+      read={() => get<Deletion>(`${path}/deletion`)}
+      run={run}
+    >
+      {(deletion) => (
+        <>
+          <ul aria-label="Recent use">
+            {deletion.use.map(({ text, atMs }) => (
+              <li>{sentence(atMs === null ? text : `${text} ${time(atMs)}`)}</li>
+            ))}
+            {!deletion.use.length && <li>No recent use was found.</li>}
+          </ul>
+          <Kept {...deletion} />
+          {mirror && <p>Mirror {mirror} copies it again, unless you exclude it there first.</p>}
+        </>
+      )}
+    </PreviewedAction>
+  );
+}
+
+/** For the page of a topic that does not exist. */
+export function WasDeleted({ name }: { name: string }) {
+  const { data } = useApi<Paged<DeletedTopic>>("deleted-topics", { search: name, size: 100 });
+  const newest = data?.items.find((topic) => topic.name === name);
+  return newest ? (
+    <div class="notice">
+      <p>
+        {name} was deleted at {time(newest.deletedMs)}, and is kept until {time(newest.expiresMs)}.
+      </p>
+      <a class="button" href={link("topics", { show: "deleted", search: name })}>
+        Deleted topics
+      </a>
+    </div>
+  ) : null;
 }
 
 function Choices({ name, id }: DeletedTopic) {

@@ -88,7 +88,7 @@ function Letters({ id, topic, kafkaFormat }: { id: string; topic: string; kafkaF
 
   function sendAgain(label: string, letters: ShownRecord[]) {
     async function run() {
-      const places = letters.map(({ partition, offset }) => ({ partition, offset }));
+      const places = letters.map(({ partition, offset, timestampMs }) => ({ partition, offset, timestampMs }));
       const outcomes = await send<Outcome[]>("POST", "group/dead-letters", places, { id, shownTopic: topic });
       const done = letters.slice(0, outcomes.filter(({ error }) => !error).length);
       noteSent(done.map(keyOf));

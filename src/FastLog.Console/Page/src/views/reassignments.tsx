@@ -1,7 +1,9 @@
-import { type Paged, refresh, send, useApi } from "../api";
+import { useContext } from "preact/hooks";
+import { get, type Paged, refresh, RightsContext, send, useApi } from "../api";
 import { bytes, count, duration, plural, sum } from "../format";
 import { Action, Field, type Values } from "../parts/forms";
 import { Badge, Card, Heading, Loaded, Missing, Replicas } from "../parts/layout";
+import { type Confirm, Preview } from "../parts/preview";
 import { type Column, LongTable, PagedTable } from "../parts/tables";
 import { go, link, route } from "../route";
 import { Balancing, Cordon } from "./balancing";
@@ -20,7 +22,13 @@ type Share = Record<
   "broker" | "replicas" | "newReplicas" | "leaders" | "newLeaders" | "sizeBytes" | "newSizeBytes",
   number
 >;
-type Plan = { partitions: Move[]; brokers: Share[]; deletedTopics: string[] };
+type Plan = {
+  partitions: Move[];
+  brokers: Share[];
+  deletedTopics: string[];
+  uncordons: number | null;
+  preview: string;
+};
 type LastMove = {
   running: boolean;
   partitions: number;
@@ -64,28 +72,34 @@ export const Reassignments = () => (
       title="Reassignments"
       about="Move replicas and leaders between brokers. You see the plan before anything moves."
     >
-      <a class="button" href={link("reassignments", { plan: "leaders" })} onClick={refresh}>
-        Plan preferred leaders
-      </a>
-      <a class="button" href={link("reassignments", { plan: "balance" })} onClick={refresh}>
-        Plan a balance
-      </a>
+      {useContext(RightsContext)?.alter !== false && (
+        <>
+          <a class="button" href={link("reassignments", { plan: "leaders" })} onClick={refresh}>
+            Plan preferred leaders
+          </a>
+          <a class="button" href={link("reassignments", { plan: "balance" })} onClick={refresh}>
+            Plan a balance
+          </a>
+        </>
+      )}
     </Heading>
     {!route().query.plan && <Balancing />}
-    {route().query.plan ? <Preview key={location.hash} /> : <Progress />}
+    {route().query.plan ? <Planned key={location.hash} /> : <Progress />}
   </>
 );
 
-function Preview() {
-  const answer = useApi<Plan>("reassignments/plan", route().query, 0);
+function Planned() {
   return (
-    <Loaded answer={answer}>
-      {({ partitions, brokers, deletedTopics }) => (
+    <Preview read={() => get<Plan>("reassignments/plan", route().query)}>
+      {({ partitions, brokers, deletedTopics, uncordons }, confirm) => (
         <>
           <Blocked partitions={partitions} />
           <NeededBy topics={deletedTopics} />
           <LeftCordoned />
-          <Card title="Preview" tools={<Start planned={partitions} deletedTopics={deletedTopics} />}>
+          <Card
+            title="Preview"
+            tools={<Start planned={partitions} deletedTopics={deletedTopics} uncordons={uncordons} confirm={confirm} />}
+          >
             <LongTable
               label="Planned moves"
               rows={partitions.toSorted((a, b) => +!a.error - +!b.error)}
@@ -107,7 +121,7 @@ function Preview() {
           </Card>
         </>
       )}
-    </Loaded>
+    </Preview>
   );
 }
 
@@ -145,7 +159,9 @@ function LeftCordoned() {
   return last && !last.running && last.cordoned !== null ? <StillCordoned id={last.cordoned} /> : null;
 }
 
-function Start({ planned, deletedTopics }: { planned: Move[]; deletedTopics: string[] }) {
+type StartProps = Pick<Plan, "deletedTopics" | "uncordons"> & { planned: Move[]; confirm: Confirm };
+
+function Start({ planned, deletedTopics, uncordons, confirm }: StartProps) {
   const partitions = planned.filter((move) => !move.error);
   if (!partitions.length) return null;
   const copyBytes = partitions.some((move) => move.copyBytes < 0) ? -1 : sum(partitions, (move) => move.copyBytes);
@@ -153,12 +169,12 @@ function Start({ planned, deletedTopics }: { planned: Move[]; deletedTopics: str
   const shrinking = partitions.find((move) => move.newReplicas.length < move.replicas.length);
   const { plan, broker } = route().query;
   async function run({ throttle }: Values) {
-    await send("POST", "reassignments", {
+    await confirm("POST", "reassignments", {
       // Those that cannot move go along, so that the result counts them.
       partitions: planned,
       throttleBytesPerSecond: throttle ? Math.ceil(+throttle * 2 ** 20) : null,
       drains: plan === "drain" ? Number(broker) : null,
-      undoes: plan === "undo",
+      uncordons,
       ignoresDeletedTopics: deletedTopics.length > 0,
     });
     go("reassignments");
@@ -173,6 +189,7 @@ function Start({ planned, deletedTopics }: { planned: Move[]; deletedTopics: str
         {plan === "drain" && !planned.some((move) => move.newReplicas.includes(Number(broker))) && (
           <p>Broker {broker} will be cordoned, so that it gets no new replicas.</p>
         )}
+        {uncordons !== null && <p>Broker {uncordons} will be uncordoned, so that it gets new replicas again.</p>}
         {shrinking && (
           <p class="notice warn">
             {shrinking.topic}-{shrinking.partition} will have fewer replicas.
@@ -240,7 +257,7 @@ function Progress() {
                       : "no progress seen lately"}
                   </span>
                   <Action needs="alter" label="Cancel moves" run={cancel}>
-                    <p>All partitions that are still moving go back to their old replicas.</p>
+                    <p>All partitions that are moving go back to their old replicas, whoever began their moves.</p>
                   </Action>
                 </div>
               )

@@ -73,6 +73,7 @@ export function Resend(props: { topic: string; path: string; record: ShownRecord
     };
     const stored = await send<{ partition: number; offset: number }>("POST", `${props.path}/resend`, edits, {
       to: topic,
+      timestampMs: record.timestampMs,
     });
     rescan();
     props.onSent();

@@ -1,8 +1,9 @@
 import { useState } from "preact/hooks";
-import { refresh, send, useApi } from "../api";
+import { get } from "../api";
 import { count, plural, sum, time } from "../format";
-import { Action, Field, valuesOf } from "../parts/forms";
-import { Card, Loaded } from "../parts/layout";
+import { Action, Field, type Values, valuesOf } from "../parts/forms";
+import { Card } from "../parts/layout";
+import { type Confirm, Preview, useAsked } from "../parts/preview";
 import { LongTable } from "../parts/tables";
 import { go, here, link, route } from "../route";
 
@@ -13,26 +14,40 @@ type Offset = {
   newOffset: number;
   note: string | null;
 };
-type Plan = { membersCount: number; time: string | null; partitions: Offset[] };
+type Plan = { membersCount: number; time: string | null; partitions: Offset[]; preview: string };
 
 const shiftOf = (row: Offset) => row.newOffset - (row.currentOffset ?? row.newOffset);
 const again = (row: Offset) => Math.max(0, -shiftOf(row));
 const skipped = (row: Offset) => Math.max(0, shiftOf(row));
 
-export function Reset({ id, topics }: { id: string; topics: string[] }) {
+function scopeOf(partitions: Offset[]) {
+  const topics = [...new Set(partitions.map((row) => row.topic))];
+  const named = topics.length > 3 ? plural(topics.length, "topic") : topics.join(", ");
+  return `${partitions.length === 1 ? `partition ${partitions[0].partition}` : plural(partitions.length, "partition")} of ${named}`;
+}
+
+type Props = { id: string; topics: string[] };
+
+/** The address holds what is previewed, so another address brings its own form. */
+export const Reset = (props: Props) => <Choice key={location.hash} {...props} />;
+
+function Choice({ id, topics }: Props) {
   const { query } = route();
+  const [asked, form] = useAsked(query.to ? (query as Values) : undefined);
+  const [topic, setTopic] = useState(query.topic ?? "");
   const [to, setTo] = useState(query.to ?? "earliest");
   const at = to === query.to ? query.at : undefined;
+  const choices = query.topic ? [...topics, query.topic] : topics;
   function onSubmit(event: Event) {
     event.preventDefault();
     const { since, ...values } = valuesOf(event.target as HTMLFormElement);
     const before = location.hash;
-    location.assign(here({ ...values, at: since ? Date.parse(since) : values.at }));
-    if (location.hash === before) refresh();
+    location.assign(here({ ...values, at: since ? Date.parse(since) : values.at, partition: values.partition }));
+    if (location.hash === before) form.onSubmit(event);
   }
   return (
     <>
-      <form class="filters" onSubmit={onSubmit}>
+      <form class="filters" {...form} onSubmit={onSubmit}>
         <Field
           label="Reset to"
           name="to"
@@ -56,14 +71,17 @@ export function Reset({ id, topics }: { id: string; topics: string[] }) {
         <Field
           label="Topic"
           name="topic"
-          initial={query.topic ?? ""}
-          options={{ "": "All topics", ...Object.fromEntries(topics.map((name) => [name, name])) }}
+          initial={topic}
+          onValue={setTopic}
+          options={{ "": "All topics", ...Object.fromEntries(choices.map((name) => [name, name])) }}
         />
-        <Field label="Partition" name="partition" type="number" min={0} placeholder="All" initial={query.partition} />
+        {topic && (
+          <Field label="Partition" name="partition" type="number" min={0} placeholder="All" initial={query.partition} />
+        )}
         <button>Preview</button>
       </form>
-      {query.to ? (
-        <Preview key={location.hash} id={id} />
+      {asked ? (
+        <NewOffsets key={asked.key} id={id} />
       ) : (
         <p class="card empty">Choose where the group should go on. Nothing changes until you confirm the preview.</p>
       )}
@@ -71,16 +89,15 @@ export function Reset({ id, topics }: { id: string; topics: string[] }) {
   );
 }
 
-function Preview({ id }: { id: string }) {
-  const answer = useApi<Plan>("group/reset", route().query, 0);
-  async function run() {
-    await send("POST", "group/reset", answer.data!.partitions, { id });
+function NewOffsets({ id }: { id: string }) {
+  async function run(partitions: Offset[], confirm: Confirm) {
+    await confirm("POST", "group/reset", partitions, { id });
     go("groups", { id });
     return `Reset the offsets of ${id}.`;
   }
   return (
-    <Loaded answer={answer}>
-      {({ membersCount, time: utc, partitions }) => {
+    <Preview read={() => get<Plan>("group/reset", route().query)}>
+      {({ membersCount, time: utc, partitions }, confirm) => {
         const uncommitted = partitions.filter((row) => row.currentOffset === null).length;
         const summary =
           `${plural(sum(partitions, again), "record")} will be read again, ${count(sum(partitions, skipped))} skipped` +
@@ -98,7 +115,14 @@ function Preview({ id }: { id: string }) {
               tools={
                 !membersCount &&
                 partitions.length > 0 && (
-                  <Action primary label="Reset" title={`Reset the offsets of ${id}`} confirm={id} run={run}>
+                  <Action
+                    primary
+                    label="Reset"
+                    title={`Reset the offsets of ${id}`}
+                    confirm={id}
+                    run={() => run(partitions, confirm)}
+                  >
+                    <p>This resets {scopeOf(partitions)}.</p>
                     <p>{summary}.</p>
                   </Action>
                 )
@@ -144,6 +168,6 @@ function Preview({ id }: { id: string }) {
           </>
         );
       }}
-    </Loaded>
+    </Preview>
   );
 }

@@ -1,13 +1,14 @@
-import { type Paged, send, useApi } from "../api";
+import { get, type Paged, send, useApi } from "../api";
 import { atLeast, bytes, compact, count, duration, optionalNumber, pairs, plural } from "../format";
 import { Action, Check, Field, type Values } from "../parts/forms";
 import { Badge, Card, Heading, Loaded, Replicas, Tabs } from "../parts/layout";
+import { type Confirm, PreviewedAction } from "../parts/preview";
 import { type Column, Filter, List, PagedTable, Table } from "../parts/tables";
 import { go, link, route } from "../route";
 import { rescan } from "../scan";
 import { type ClusterState, countTroubles, type Troubles } from "./cluster";
 import { Configs } from "./configs";
-import { DeletedTopics, RecentUse } from "./deleted";
+import { DeletedTopics, DeleteTopic, WasDeleted } from "./deleted";
 import { GroupState } from "./groups";
 import { IcebergTables } from "./iceberg";
 import { CopyBadge, CopyNotice, type Status as MirrorStatus } from "./mirrors";
@@ -183,17 +184,33 @@ function CreateTopic() {
   );
 }
 
-function EmptyTopic({ id, run }: { id: string; run: () => Promise<string> }) {
+type Emptying = { partitions: { partition: number; offset: number }[]; records: number; preview: string };
+
+function EmptyTopic({ id, path }: { id: string; path: string }) {
+  async function run(shown: Emptying, confirm: Confirm) {
+    const { partitions } = await confirm<{ partitions: { error: string | null }[] }>("POST", path, shown.partitions);
+    rescan();
+    const errors = partitions.flatMap(({ error }) => error ?? []);
+    if (errors.length)
+      throw new Error(`${count(errors.length)} of ${plural(partitions.length, "partition")} failed: ${errors[0]}`);
+    return `Deleted the records of ${id}.`;
+  }
   const search = "cleanup.policy";
   const { data } = useApi<Paged<{ name: string; value: string }>>("configs/topic", { name: id, search }, 0);
   const policy = data?.items.find(({ name }) => name === search)?.value;
   const named = { label: "Delete all records", title: `Delete all records of ${id}` };
   return policy === undefined || policy.includes("delete") ? (
-    <Action {...named} confirm={id} run={run}>
-      <p>
-        All its records are deleted. The topic, its configuration and its groups' offsets stay. This cannot be undone.
-      </p>
-    </Action>
+    <PreviewedAction {...named} name={id} read={() => get<Emptying>(path)} run={run}>
+      {({ records, partitions }) => (
+        <>
+          <p>
+            This deletes up to {plural(records, "record")} in {plural(partitions.length, "partition")}, and cannot be
+            undone. Records that are written after you opened this dialog stay.
+          </p>
+          <p>The topic, its configuration and its groups' offsets stay too.</p>
+        </>
+      )}
+    </PreviewedAction>
   ) : (
     <Action {...named} submit="Show the policy" run={() => go("topics", { id, tab: "configuration", search })}>
       <p>Brokers delete records only from a topic whose cleanup.policy includes delete. This one has “{policy}”.</p>
@@ -209,19 +226,6 @@ export function Topic({ id }: { id: string }) {
     await send("POST", `${path}/partitions`, { count: +values.count });
     return `${id} has ${values.count} partitions now.`;
   }
-  async function empty() {
-    const { partitions } = await send<{ partitions: { error: string | null }[] }>("DELETE", `${path}/records`);
-    rescan();
-    const errors = partitions.flatMap(({ error }) => error ?? []);
-    if (errors.length)
-      throw new Error(`${count(errors.length)} of ${plural(partitions.length, "partition")} failed: ${errors[0]}`);
-    return `Emptied ${id}.`;
-  }
-  async function remove() {
-    await send("DELETE", path);
-    go("topics");
-    return `Deleted ${id}.`;
-  }
   return (
     <>
       <Heading
@@ -236,16 +240,11 @@ export function Topic({ id }: { id: string }) {
           )
         }
       >
-        {topic && !topic.internal && (
-          <Action label="Delete" title={`Delete ${id}`} confirm={id} run={remove}>
-            <RecentUse path={path} />
-            <p>Clients lose it at once. You can restore it for as long as Deleted topics lists it.</p>
-            {topic.mirror && <p>Mirror {topic.mirror.name} copies it again, unless you exclude it there first.</p>}
-          </Action>
-        )}
+        <a href={link("history", { type: "topic", resource: id })}>Its history</a>
+        {topic && !topic.internal && <DeleteTopic name={id} path={path} mirror={topic.mirror?.name} />}
         {topic && !topic.internal && !topic.mirror && (
           <>
-            <EmptyTopic id={id} run={empty} />
+            <EmptyTopic id={id} path={`${path}/emptying`} />
             <Action label="Add partitions" run={grow}>
               <Field
                 label="Partitions in all"
@@ -261,6 +260,7 @@ export function Topic({ id }: { id: string }) {
           </>
         )}
       </Heading>
+      {answer.error?.status === 404 && <WasDeleted name={id} />}
       {topic?.mirror && <CopyNotice {...topic.mirror} />}
       <Loaded answer={answer}>
         {({ topic, partitions, silent }) => (
@@ -340,7 +340,7 @@ function MoveTopic({ name, replicas }: TopicRow) {
     go("reassignments", { plan: "topic", topic: name, brokers, factor });
   }
   return (
-    <Action label="Reassign topic" title={`Reassign ${name}`} submit="Preview" run={run}>
+    <Action needs="alter" label="Reassign topic" title={`Reassign ${name}`} submit="Preview" run={run}>
       <p>Its replicas and leaders are spread evenly over these brokers and their racks.</p>
       <Field
         label="Replicas of each partition"
@@ -392,6 +392,7 @@ function MovePartition({ topic, partition, leader, replicas, isr }: Partition & 
     <>
       {followers.length > 0 && (
         <Action
+          needs="alter"
           label="Change leader"
           title={`Change the leader of ${topic}-${partition}`}
           submit="Preview"
@@ -406,6 +407,7 @@ function MovePartition({ topic, partition, leader, replicas, isr }: Partition & 
         </Action>
       )}
       <Action
+        needs="alter"
         label="Reassign"
         title={`Reassign ${topic}-${partition}`}
         submit="Preview"
