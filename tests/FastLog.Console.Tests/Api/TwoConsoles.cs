@@ -1,4 +1,5 @@
 using FastLog.Client;
+using FastLog.Network;
 
 namespace FastLog.WebConsole.Tests.Api;
 

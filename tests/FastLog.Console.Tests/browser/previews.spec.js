@@ -73,7 +73,9 @@ quotas:
     await user.act("Make 3 changes");
     await user.click("Export");
     await user.click("Write file");
-    await expect(page.getByLabel("Exported file")).toHaveText(/operations: \[ ?Write ?\].*producer_byte_rate: 1000/s);
+    await expect(page.getByLabel("Exported file")).toHaveText(
+      /operations:\s+- Write\s+quotas.*producer_byte_rate: 1000/s,
+    );
     await expect(page.locator("main")).not.toContainText("No ACL or quota");
   });
 
