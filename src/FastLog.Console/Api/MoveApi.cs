@@ -151,7 +151,7 @@ internal static class MoveApi
             "A plan needs partitions, and each of them needs new replicas.");
         ApiException.Require(
             moves.Drains is null || moves.Uncordons is null, "A plan cannot have both 'drains' and 'uncordons'.");
-        await RequireControllerAsync(session);
+        await RequireControllerAsync(session, awaitsElection: true);
         var layout = await ReadLayoutAsync(session, session.Ended);
         var now = layout.Partitions.ToDictionary();
         foreach (var move in moves.Partitions)
@@ -187,7 +187,7 @@ internal static class MoveApi
     /// <summary>Cancels all moves that are not done, and removes the throttle.</summary>
     public static async Task<Reassignment> CancelAsync(Session session)
     {
-        await RequireControllerAsync(session);
+        await RequireControllerAsync(session, awaitsElection: true);
         await using var admin = new AdminClient(session.Options);
         var plan = Reassignment.Cancel(await admin.ListPartitionReassignmentsAsync(session.Ended));
         session.Move.NoteCancelled(plan);
@@ -209,9 +209,10 @@ internal static class MoveApi
     }
 
     // Only the active controller knows the moves. Asking for it would wait for a timeout, and then blame a broker.
-    private static async Task RequireControllerAsync(Session session)
+    private static async Task RequireControllerAsync(Session session, bool awaitsElection = false)
     {
-        if (LostQuorum.Of(await session.AttendanceAsync()) is { } lost)
+        var attendance = await session.AttendanceAsync();
+        if ((attendance.HasLostMajority || !awaitsElection) && LostQuorum.Of(attendance) is { } lost)
         {
             throw new ApiException(
                 StatusCodes.Status503ServiceUnavailable, $"Reassignments need a controller, but {lost.Cause}.");
