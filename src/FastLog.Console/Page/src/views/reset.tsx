@@ -23,7 +23,9 @@ const skipped = (row: Offset) => Math.max(0, shiftOf(row));
 function scopeOf(partitions: Offset[]) {
   const topics = [...new Set(partitions.map((row) => row.topic))];
   const named = topics.length > 3 ? plural(topics.length, "topic") : topics.join(", ");
-  return `${partitions.length === 1 ? `partition ${partitions[0].partition}` : plural(partitions.length, "partition")} of ${named}`;
+  const which =
+    partitions.length === 1 ? `partition ${partitions[0].partition}` : plural(partitions.length, "partition");
+  return `${which} of ${named}`;
 }
 
 type Props = { id: string; topics: string[] };
