@@ -140,7 +140,7 @@ function Letters({ id, topic, kafkaFormat, log }: Settings & { id: string; topic
 
   function sendAgain(label: string, letters: ShownRecord[]) {
     async function run() {
-      const places = letters.map(({ partition, offset }) => ({ partition, offset }));
+      const places = letters.map(({ partition, offset, timestampMs }) => ({ partition, offset, timestampMs }));
       const outcomes = await send<Outcome[]>("POST", "group/dead-letters", places, { id, shownTopic: topic });
       const done = letters.slice(0, outcomes.filter(({ error }) => !error).length);
       noteSent(done.map((letter, at) => [keyOf(letter), `${headerOf(letter, "topic")} ${idOf(outcomes[at].sent!)}`]));
