@@ -28,6 +28,7 @@ public static partial class ConfigAmounts
 
         var number = unit.Ms > 0 ? Amounts.MsOf(typed) / unit.Ms : Amounts.WholeBytesOf(typed, unit.IsRate);
         var fault = number is null ? $"is not a number of {unit.Name}, or {unit.Examples}"
+            : Unclear().IsMatch(typed) ? "has two meanings: write min for minutes, and no point between thousands"
             : number % 1 != 0 ? $"is not a whole number of {unit.Name}"
             : number > MaxOf(key) ? $"is more than the key can hold, which is {MaxOf(key)} {unit.Name}"
             : null;
@@ -47,6 +48,10 @@ public static partial class ConfigAmounts
         double.TryParse(ToNumber(key, text), NumberStyles.Float, CultureInfo.InvariantCulture, out var limit)
             ? limit
             : throw new FormatException($"cannot set {key}: '{text}' is not a number");
+
+    /// <summary>Whether two words of a command are one amount that lacks its quotes, as in retention.ms=30 d.</summary>
+    public static bool AreOneAmount(string setting, string next) =>
+        setting.Split('=') is [var key, [.., >= '0' and <= '9']] && UnitOf(key) is not null && UnitWord().IsMatch(next);
 
     /// <summary>A value with a unit if that loses nothing, so that it can be typed again; else as it is.</summary>
     public static string Show(string key, string value) =>
@@ -91,6 +96,15 @@ public static partial class ConfigAmounts
         [.., "bytes"] or [.., "bytes", "between", _] or [.., "buffer" or "receive", "size"] => new("bytes"),
         _ => null,
     };
+
+    // 6m may be meant as months, and 3.600 s as an hour. Read the short way, either would delete records.
+    [GeneratedRegex(@"\A[0-9.]+\s?m\z|(?<![0-9])[1-9][0-9]{0,2}\.[0-9]{3}(?![0-9])")]
+    private static partial Regex Unclear();
+
+    [GeneratedRegex(
+        @"\A(?:(?i:ms|mins?|secs?|(?:second|minute|hour|day|week|month|year|byte)s?|[kmgtp]i?b)"
+        + @"|[smhdwyBKMGT])(?:/s)?\z")]
+    private static partial Regex UnitWord();
 
     [GeneratedRegex(@"\A[a-z0-9._]+(?==| deleted \()")]
     private static partial Regex Setting();

@@ -18,6 +18,12 @@ internal sealed class DeleteTopicsHandler(Controller controller)
             ? [.. request.Topics.Select(topic => new TopicReference(topic.Name, topic.TopicId))]
             : [.. request.TopicNames.Select(name => new TopicReference(name, Guid.Empty))];
         var response = new DeleteTopicsResponse();
+        if (wanted.Count == 0)
+        {
+            response.KeptMs = await controller.ReadKeepingMsAsync().ConfigureAwait(false) ?? -1;
+            return response;
+        }
+
         wanted.RemoveAll(topic => IsRefused(context, topic, response));
         wanted = wanted.ConvertAll(topic => topic with { IsPurged = request.Purges });
         var results = await controller

@@ -2,7 +2,6 @@ using FastLog.Broker.Authorization;
 using FastLog.Broker.Requests;
 using FastLog.Cluster;
 using FastLog.Metadata.Control;
-using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security.Authorization;
@@ -27,13 +26,6 @@ internal sealed class DescribeDeletedTopicsHandler(ClusterNode node, KeptCopies 
         }
 
         var (image, response) = (node.Image, new DescribeDeletedTopicsResponse());
-        if (request.AsksRetention)
-        {
-            var areKept = Deletions.AreKeptIn(image, id => node.Quorum.Voters.Voters.Any(voter => voter.Id == id));
-            response.RetentionMs = areKept ? node.Config.DeletedTopicRetentionMs : 0;
-            return response;
-        }
-
         var shown = image.Deletions.Restorable.Where(one => context.MaySee(AclResourceType.Topic, one.Name)).ToList();
         var found = shown.Count > 0 ? await copies.FindAsync(image, Guid.Empty).ConfigureAwait(false) : null;
         var leaving = new LeavingBrokers(image, request.LeavingBrokers.ToHashSet());

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using FastLog.Client.Errors;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -19,20 +20,32 @@ public sealed partial class AdminClient
         IReadOnlyList<int> brokerIds, CancellationToken cancellationToken = default) =>
         ListDeletedAsync(brokerIds, topic => topic.NeedsLeaving, cancellationToken);
 
-    /// <summary>For how many milliseconds a topic that is deleted now could be restored, by the configuration of the
-    /// broker that answers.</summary>
-    /// <returns>0 if it would be erased at once, as on Kafka. Null if the broker runs 0.9.0, which does not say.
+    /// <summary>For how many milliseconds a topic that is deleted now could be restored.</summary>
+    /// <returns>0 if it would be erased at once, as on Kafka. Null if the controller does not say, as with 0.9.0.
     /// </returns>
     public Task<long?> DescribeDeletedTopicRetentionAsync(CancellationToken cancellationToken = default) =>
         RetryAsync<long?>(
             AdminErrors.Read,
             async () =>
             {
-                var response = await AskForDeletedAsync(new() { AsksRetention = true }, cancellationToken)
-                    .ConfigureAwait(false);
-                return response.RetentionMs < 0 ? null : response.RetentionMs;
+                var connection = await _cluster.ControllerAsync(cancellationToken).ConfigureAwait(false);
+                if (!connection.Supports(ApiKey.DescribeDeletedTopics, 0))
+                {
+                    return 0;
+                }
+
+                // The active controller's configuration decides, and this request reaches it and deletes nothing.
+                var request = new DeleteTopicsRequest { TimeoutMs = _options.RequestTimeoutMs };
+                var response = await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false);
+                return response.KeptMs < 0 ? null : response.KeptMs;
             },
             cancellationToken);
+
+    /// <summary>Deletes or purges a topic, but no later one of the same name, unless the id is empty.</summary>
+    /// <exception cref="KafkaException">UnknownTopicId, TopicDeletionDisabled, ...</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Task DeleteTopicByIdAsync(string topic, Guid id, bool purges, CancellationToken cancellationToken) =>
+        SendDeletionAsync(topic, purges, cancellationToken, id);
 
     /// <summary>Like <see cref="UnregisterBrokerAsync"/>, which is refused while a deleted topic needs the broker. This
     /// one accepts that such a topic can no longer be restored.</summary>
@@ -71,8 +84,12 @@ public sealed partial class AdminClient
             AdminErrors.Read,
             async () =>
             {
+                var connection = await _cluster.ControllerAsync(cancellationToken).ConfigureAwait(false);
                 var request = new DescribeDeletedTopicsRequest { LeavingBrokers = { leavingIds } };
-                var response = await AskForDeletedAsync(request, cancellationToken).ConfigureAwait(false);
+                var response = connection.Supports(request.ApiKey, 0)
+                    ? await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false)
+                    : new();
+                ThrowOnError(response.ErrorCode, "deleted topics", null);
                 return
                 [
                     .. response.Topics.Where(isWanted).Select(topic => new DeletedTopic(
@@ -87,17 +104,6 @@ public sealed partial class AdminClient
                 ];
             },
             cancellationToken);
-
-    private async Task<DescribeDeletedTopicsResponse> AskForDeletedAsync(
-        DescribeDeletedTopicsRequest request, CancellationToken cancellationToken)
-    {
-        var connection = await _cluster.ControllerAsync(cancellationToken).ConfigureAwait(false);
-        var response = connection.Supports(request.ApiKey, 0)
-            ? await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false)
-            : new() { RetentionMs = 0 };
-        ThrowOnError(response.ErrorCode, "deleted topics", null);
-        return response;
-    }
 
     private Task<AlterDeletedTopicResponse> AlterDeletedAsync(
         DeletedTopic topic, AlterDeletedTopicRequest request, CancellationToken cancellationToken)

@@ -60,7 +60,8 @@ public sealed partial class AdminClient
     public Task PurgeTopicAsync(string topic, CancellationToken cancellationToken = default) =>
         SendDeletionAsync(topic, purges: true, cancellationToken);
 
-    private Task<DeleteTopicsResponse> SendDeletionAsync(string topic, bool purges, CancellationToken cancellationToken)
+    private Task<DeleteTopicsResponse> SendDeletionAsync(
+        string topic, bool purges, CancellationToken cancellationToken, Guid id = default)
     {
         // Version 6 names topics in one list, those before it in another.
         DeleteTopicsRequest request = new() { TimeoutMs = _options.RequestTimeoutMs };
@@ -74,7 +75,8 @@ public sealed partial class AdminClient
                 request.Purges = purges;
                 if (connection.VersionOf(ApiKey.DeleteTopics) >= 6)
                 {
-                    request.Topics.Add().Name = topic;
+                    var wanted = request.Topics.Add();
+                    (wanted.Name, wanted.TopicId) = (id == Guid.Empty ? topic : null, id);
                 }
                 else
                 {

@@ -14,21 +14,30 @@ internal sealed record ApiError(string Message, string? Code = null);
 /// <summary>A request that the console refuses.</summary>
 internal sealed class ApiException(int status, string message, string? code = null) : Exception(message)
 {
+    private const string PreviewCode = "PREVIEW_CHANGED";
+
     public int Status => status;
 
     public string? Code => code;
 
     /// <param name="difference">What is no longer as it was shown, as a sentence.</param>
     public static ApiException PreviewChanged(string difference) =>
-        new(StatusCodes.Status409Conflict, $"{difference} Nothing was changed.", "PREVIEW_CHANGED");
+        new(StatusCodes.Status409Conflict, difference, PreviewCode);
 
     /// <summary>Refuses a change that names another preview than the one that it would get now. A script that names
     /// none is not checked.</summary>
     public static async Task RequirePreviewAsync(string? named, Func<Task<string>> readAsync, string difference)
     {
-        if (named is not null && named != await readAsync())
+        try
         {
-            throw PreviewChanged(difference);
+            if (named is not null && named != await readAsync())
+            {
+                throw PreviewChanged(difference);
+            }
+        }
+        catch (KafkaException e) when (e.ErrorCode == ErrorCode.UnknownTopicOrPartition)
+        {
+            throw PreviewChanged("A topic or a partition of the preview no longer exists.");
         }
     }
 
@@ -45,6 +54,7 @@ internal sealed class ApiException(int status, string message, string? code = nu
     /// <summary>The answer to a request that ended with an exception.</summary>
     public static (int Status, ApiError Error) Describe(Exception failure) => failure switch
     {
+        ApiException { Code: PreviewCode } e => (e.Status, new($"{e.Message} Nothing was changed.", e.Code)),
         ApiException e => (e.Status, new(e.Message, e.Code)),
         KafkaException e => (StatusOf(e.ErrorCode), new(e.Message, e.ErrorCode.Name())),
         SchemaRegistryException e => (StatusOf(e), new(e.Message)),

@@ -18,10 +18,12 @@ internal static class ControllerGate
     public static FrozenSet<string> Routes { get; } =
     [
         "GET /reassignments", "GET /reassignments/plan", "POST /reassignments", "DELETE /reassignments",
+        "GET /reassignments/cancellation", "POST /reassignments/cancellation",
         "GET /balancing", "PUT /balancing", "PUT /cordons",
-        "POST /topics", "DELETE /topics/{topic}", "POST /topics/{topic}/partitions",
+        "POST /topics", "GET /topics/{topic}/deletion", "DELETE /topics/{topic}", "POST /topics/{topic}/partitions",
         "POST /deleted-topics/{id}/restore", "DELETE /deleted-topics/{id}",
         "PATCH /configs/{type}", "POST /apply", "GET /export", "PUT /mirrors/{name}",
+        "POST /client-metrics/subscriptions",
         "POST /acls", "DELETE /acls", "POST /users", "PUT /users", "DELETE /users", "PUT /quotas",
     ];
 

@@ -3,7 +3,6 @@ using System.Diagnostics.CodeAnalysis;
 using FastLog.Client;
 using FastLog.Operations;
 using FastLog.Operations.Moves;
-using FastLog.Operations.Presence;
 using FastLog.WebConsole.Sessions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -61,6 +60,9 @@ internal sealed record LastMove(
 /// </summary>
 internal sealed record MovesState(Paged<PartitionMove> Moving, long CopyBytes, LastMove? Last, CopyForecast? Forecast);
 
+/// <summary>The partitions that are moving, and would go back to their old replicas.</summary>
+internal sealed record CancellationPreview(IReadOnlyList<PartitionMove> Partitions, string Preview);
+
 /// <summary>Moving replicas and leaders. A request that lists all topics has a client of its own.</summary>
 internal static class MoveApi
 {
@@ -70,13 +72,14 @@ internal static class MoveApi
         api.MapGet("/reassignments/plan", PlanAsync);
         api.MapPost("/reassignments", BeginAsync);
         api.MapDelete("/reassignments", CancelAsync);
+        api.MapGet("/reassignments/cancellation", PlanCancellationAsync);
+        api.MapPost("/reassignments/cancellation", CancelAsPreviewedAsync);
     }
 
     /// <summary>Tells how far the moves are.</summary>
     public static async Task<MovesState> DescribeAsync(
         Session session, [AsParameters] PageQuery query, CancellationToken cancellationToken)
     {
-        await RequireControllerAsync(session);
         var last = session.Move.Last;
         var moving = Reassignment.Ongoing(await session.Admin.ListPartitionReassignmentsAsync(cancellationToken));
         if (moving.Partitions.Count > 0)
@@ -102,7 +105,6 @@ internal static class MoveApi
     public static async Task<MovePlan> PlanAsync(
         Session session, [AsParameters] PlanQuery query, CancellationToken cancellationToken)
     {
-        await RequireControllerAsync(session);
         var (layout, last) = (await ReadLayoutAsync(session, cancellationToken), session.Move.Last);
         var plan = query switch
         {
@@ -151,8 +153,9 @@ internal static class MoveApi
             "A plan needs partitions, and each of them needs new replicas.");
         ApiException.Require(
             moves.Drains is null || moves.Uncordons is null, "A plan cannot have both 'drains' and 'uncordons'.");
-        await RequireControllerAsync(session, awaitsElection: true);
-        var layout = await ReadLayoutAsync(session, session.Ended);
+        var needing = await FindNeedingAsync(session, moves.Undoes ? null : moves.Drains, session.Ended);
+        await using var admin = new AdminClient(session.Options);
+        var layout = await ClusterLayout.ReadPlacesAsync(admin, session.Ended);
         var now = layout.Partitions.ToDictionary();
         foreach (var move in moves.Partitions)
         {
@@ -164,7 +167,6 @@ internal static class MoveApi
             }
         }
 
-        var needing = await FindNeedingAsync(session, moves.Undoes ? null : moves.Drains, session.Ended);
         if (preview is not null && preview != PreviewOf(layout, moves.Partitions, needing))
         {
             throw ApiException.PreviewChanged(
@@ -185,14 +187,45 @@ internal static class MoveApi
     }
 
     /// <summary>Cancels all moves that are not done, and removes the throttle.</summary>
-    public static async Task<Reassignment> CancelAsync(Session session)
+    public static Task<Reassignment> CancelAsync(Session session) => CancelShownAsync(session, shown: null);
+
+    /// <summary>Says which moves would be cancelled, and changes nothing.</summary>
+    public static async Task<CancellationPreview> PlanCancellationAsync(Session session)
     {
-        await RequireControllerAsync(session, awaitsElection: true);
+        var moving = Reassignment.Ongoing(await session.Admin.ListPartitionReassignmentsAsync(session.Ended));
+        return new(moving.Partitions, PreviewId.Of(moving.Partitions.Select(FactsOf)));
+    }
+
+    /// <summary>Cancels the moves of a preview, whose 'partitions' are the body, as far as they are not done. It is
+    /// refused if another move has begun.</summary>
+    public static Task<Reassignment> CancelAsPreviewedAsync(
+        Session session, List<PartitionMove> partitions, string preview)
+    {
+        ApiException.Require(
+            partitions.All(move => move is { NewReplicas: not null })
+                && preview == PreviewId.Of(partitions.Select(FactsOf)),
+            "These are not the partitions of that preview.");
+        return CancelShownAsync(session, partitions);
+    }
+
+    private static async Task<Reassignment> CancelShownAsync(Session session, List<PartitionMove>? shown)
+    {
         await using var admin = new AdminClient(session.Options);
-        var plan = Reassignment.Cancel(await admin.ListPartitionReassignmentsAsync(session.Ended));
+        var ongoing = await admin.ListPartitionReassignmentsAsync(session.Ended);
+        if (shown is not null && Reassignment.Ongoing(ongoing).Partitions.ExceptBy(shown.Select(KeyOf), KeyOf).Any())
+        {
+            throw ApiException.PreviewChanged("Further partitions have begun to move since the preview.");
+        }
+
+        var plan = Reassignment.Cancel(ongoing);
         session.Move.NoteCancelled(plan);
         return await new MoveRun(admin, null).CancelAsync(plan, session.Ended);
+
+        static string KeyOf(PartitionMove move) => string.Join(' ', FactsOf(move));
     }
+
+    private static object?[] FactsOf(PartitionMove move) =>
+        [move.Topic, move.Partition, string.Join(',', move.NewReplicas)];
 
     // The request itself names the replicas before and after. Leaders and sizes drift, and so are left out.
     private static string PreviewOf(
@@ -206,17 +239,6 @@ internal static class MoveApi
                 .Select(broker => (object?[])[broker.Id, broker.IsRunning, broker.IsCordoned]),
             .. needing.Select(topic => (object?[])[topic.Id]),
         ]);
-    }
-
-    // Only the active controller knows the moves. Asking for it would wait for a timeout, and then blame a broker.
-    private static async Task RequireControllerAsync(Session session, bool awaitsElection = false)
-    {
-        var attendance = await session.AttendanceAsync();
-        if ((attendance.HasLostMajority || !awaitsElection) && LostQuorum.Of(attendance) is { } lost)
-        {
-            throw new ApiException(
-                StatusCodes.Status503ServiceUnavailable, $"Reassignments need a controller, but {lost.Cause}.");
-        }
     }
 
     private static async Task<IReadOnlyList<DeletedTopic>> FindNeedingAsync(

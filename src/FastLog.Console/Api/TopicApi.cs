@@ -155,11 +155,12 @@ internal static class TopicApi
         Session session, string topic, bool force = false, string? preview = null)
     {
         InternalTopics.Protect(topic, force, Force);
+        TopicDeletion? plan = null;
         await ApiException.RequirePreviewAsync(
             preview,
-            async () => (await TopicDeletion.PlanAsync(session.Admin, topic, purges: false, session.Ended)).Preview,
+            async () => (plan = await TopicDeletion.PlanAsync(session.Admin, topic, false, session.Ended)).Preview,
             $"Since the preview, {topic} was created again, or the time for which it can be restored has changed.");
-        await session.Admin.DeleteTopicAsync(topic, session.Ended);
+        await session.Admin.DeleteTopicByIdAsync(topic, plan?.TopicId ?? Guid.Empty, purges: false, session.Ended);
         return TypedResults.NoContent();
     }
 
@@ -211,7 +212,9 @@ internal static class TopicApi
         var previewed =
             from now in all.Partitions
             join shown in partitions on now.Partition equals shown.Partition
-            select RecordDeletion.Plan(new(topic, now.Partition), now.StartOffset, now.EndOffset, shown.Offset);
+            select shown.Offset <= now.EndOffset
+                ? RecordDeletion.Plan(new(topic, now.Partition), now.StartOffset, now.EndOffset, shown.Offset)
+                : throw ApiException.PreviewChanged($"{topic}-{now.Partition} now ends before the preview's offset.");
         return await new RecordDeletion(false, [.. previewed]).ExecuteAsync(session.Admin, session.Ended);
     }
 

@@ -8,6 +8,11 @@ namespace FastLog.Metadata.Control;
 /// <content>Deleted topics that are kept.</content>
 public sealed partial class Controller
 {
+    /// <summary>For how long a topic that is deleted now is kept; null unless this is the active controller.</summary>
+    public async ValueTask<long?> ReadKeepingMsAsync() => (await RunAsync(
+        image => new Decision<long[]>([], [_state.KeepingMsIn(image, IsVoter)]),
+        CancellationToken.None).ConfigureAwait(false)).Result?[0];
+
     /// <summary>Restores a deleted topic, or purges it.</summary>
     public async ValueTask<AlterDeletedTopicResponse> AlterDeletedTopicAsync(AlterDeletedTopicRequest request)
     {

@@ -55,7 +55,7 @@ internal sealed class InheritedValues(BrokerConfig given, MetadataImage image)
             : _file.Get(brokerKey);
         var isOfAnotherBroker = resource.Type == ConfigResourceType.Broker && resource != ConfigResource.AllBrokers
             && resource != Cordons.ResourceOf(given.NodeId);
-        return value is null or "" ? null
+        return value is null or "" || (isOfAnotherBroker && source == ConfigSource.Static) ? null
             : source == ConfigSource.Static ? Invariant($"{value}, from the file of broker {given.NodeId}")
             : given.IsBroker && !isOfAnotherBroker ? $"{value}, by default"
             : $"{value}, by default, unless a broker's file sets it";

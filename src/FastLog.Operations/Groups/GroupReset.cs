@@ -101,8 +101,8 @@ public sealed record GroupReset(
         return PreviewId.Of(facts);
     }
 
-    /// <summary>The plan for the same new offsets, from what is committed now. An offset whose records have been
-    /// deleted since becomes the start of its log, as in any plan.</summary>
+    /// <summary>The plan for the same new offsets, from what is committed now. An offset that is no longer in
+    /// its log becomes the start or the end of it, as in any plan.</summary>
     public async Task<GroupReset> PlanAgainAsync(AdminClient admin, CancellationToken cancellationToken)
     {
         var wanted = Partitions.ToLookup(one => (one.Topic, one.Partition), one => one.NewOffset);
@@ -110,13 +110,18 @@ public sealed record GroupReset(
             .Select(topic => (topic.Key, (IReadOnlyList<int>)[.. topic]));
         var earliest = await PlanAsync(admin, GroupId, new(StartPosition.Earliest, 0), [.. topics], cancellationToken)
             .ConfigureAwait(false);
+        var ends = (await PlanAsync(admin, GroupId, new(StartPosition.Latest, 0), [.. topics], cancellationToken)
+            .ConfigureAwait(false)).Partitions.ToLookup(one => (one.Topic, one.Partition), one => one.NewOffset);
         return earliest with
         {
             Partitions =
             [
                 .. earliest.Partitions.SelectMany(
                     one => wanted[(one.Topic, one.Partition)],
-                    (one, offset) => one with { NewOffset = Math.Max(offset, one.NewOffset) }),
+                    (one, offset) => one with
+                    {
+                        NewOffset = Math.Min(Math.Max(offset, one.NewOffset), ends[(one.Topic, one.Partition)].Max()),
+                    }),
             ],
         };
     }

@@ -24,21 +24,27 @@ public sealed record ClusterLayout(
     /// <summary>Looks.</summary>
     public static async Task<ClusterLayout> ReadAsync(AdminClient admin, CancellationToken cancellationToken)
     {
-        var brokers = await admin.DescribeBrokersAsync(cancellationToken).ConfigureAwait(false);
+        var layout = await ReadPlacesAsync(admin, cancellationToken).ConfigureAwait(false);
+        var topics = layout.Partitions.Select(item => item.Partition.Topic);
+        return layout with
+        {
+            Ongoing = await admin.ListPartitionReassignmentsAsync(cancellationToken).ConfigureAwait(false),
+            Sizes = await ReplicaSizes.ReadAsync(admin, cancellationToken).ConfigureAwait(false),
+            Preferences = await TopicPreferences.ReadAsync(admin, topics, cancellationToken).ConfigureAwait(false),
+        };
+    }
+
+    /// <summary>Looks only at the brokers and at where the partitions lie, for which no silent broker is awaited.
+    /// </summary>
+    public static async Task<ClusterLayout> ReadPlacesAsync(AdminClient admin, CancellationToken cancellationToken)
+    {
+        var brokers =
+            from broker in await admin.DescribeBrokersAsync(cancellationToken).ConfigureAwait(false)
+            select new PlacedBroker(broker.NodeId, broker.Rack, !broker.IsFenced) { IsCordoned = broker.IsCordoned };
         var listed = await admin.ListTopicsAsync(cancellationToken).ConfigureAwait(false);
-        var partitions = PartitionLookup.AllOf(listed);
-        var topics = partitions.Select(item => item.Partition.Topic);
-        return new(
-            [
-                .. brokers.Select(broker =>
-                    new PlacedBroker(broker.NodeId, broker.Rack, !broker.IsFenced) { IsCordoned = broker.IsCordoned }),
-            ],
-            partitions,
-            await admin.ListPartitionReassignmentsAsync(cancellationToken).ConfigureAwait(false),
-            await ReplicaSizes.ReadAsync(admin, cancellationToken).ConfigureAwait(false))
+        return new([.. brokers], PartitionLookup.AllOf(listed), [], new([]))
         {
             TopicIds = listed.ToDictionary(topic => topic.Name, topic => topic.Id),
-            Preferences = await TopicPreferences.ReadAsync(admin, topics, cancellationToken).ConfigureAwait(false),
         };
     }
 

@@ -59,10 +59,10 @@ public sealed record RestartPlan(RestartRequest Request, ClusterState Cluster)
     ];
 
     /// <summary>The <see cref="PreviewId"/>. The order is no part of it, since it follows the active controller.
-    /// </summary>
+    /// Nor are the words of an outage, which count all of a node's partitions.</summary>
     public string Preview => PreviewId.Of(
     [
-        .. Pending.Select(node => (object?[])[node.Id, Request.Template.For(node), node.Outage]),
+        .. Pending.Select(node => (object?[])[node.Id, Request.Template.For(node), node.Outage is null]),
         .. Refusals.Select(refusal => (object?[])[refusal]),
     ]);
 

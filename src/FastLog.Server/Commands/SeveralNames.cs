@@ -1,5 +1,6 @@
 using System.CommandLine;
 using FastLog.Client;
+using FastLog.Operations;
 using FastLog.Protocol;
 
 namespace FastLog.Server.Commands;
@@ -16,6 +17,17 @@ internal static class SeveralNames
     public static async Task<int> ForEachAsync(
         ParseResult parsed, Argument<string[]> names, Func<string, Task> run, CancellationToken cancellationToken)
     {
+        // The unit would be taken for a further name, after the first topic has got a retention of 30 milliseconds.
+        foreach (var (word, next) in parsed.Tokens.Zip(parsed.Tokens.Skip(1)))
+        {
+            if (ConfigAmounts.AreOneAmount(word.Value, next.Value))
+            {
+                throw new FormatException(
+                    $"'{next.Value}' looks like the unit of {word.Value}: write {word.Value}{next.Value}. If it is a "
+                    + "name, put it before the options");
+            }
+        }
+
         var exitCode = 0;
         foreach (var name in parsed.GetRequiredValue(names).Distinct())
         {

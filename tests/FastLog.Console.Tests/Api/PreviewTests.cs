@@ -20,6 +20,7 @@ public sealed class PreviewTests(TwoConsoles nodes) : IClassFixture<TwoConsoles>
     [InlineData("reset to latest", "records arrive", "offsets 0-5, committed 3, on 1")]
     [InlineData("reset to latest", "the group commits", Refused)]
     [InlineData("reset to latest", "the topic is replaced", Refused)]
+    [InlineData("reset to latest", "the topic is deleted", Refused)]
     [InlineData("reset to earliest", "records are deleted", Refused)]
     [InlineData("delete records", "records arrive", "offsets 3-5, committed 1, on 1")]
     [InlineData("delete records", "records are deleted", "offsets 3-3, committed 1, on 1")]
@@ -31,6 +32,7 @@ public sealed class PreviewTests(TwoConsoles nodes) : IClassFixture<TwoConsoles>
     [InlineData("move", "the partition moves", Refused)]
     [InlineData("move", "the topic is replaced", Refused)]
     [InlineData("move", "its target is cordoned", Refused)]
+    [InlineData("cancel moves", "a long move begins", Refused)]
     [InlineData("drain", "another topic is deleted", Refused)]
     [InlineData("send again", "records arrive", "offsets 0-6, committed 1, on 1")]
     [InlineData("send again", "the topic is replaced", Refused)]
@@ -112,6 +114,9 @@ public sealed class PreviewTests(TwoConsoles nodes) : IClassFixture<TwoConsoles>
                 return (
                     $"POST reassignments?preview={shown["preview"]}",
                     $"{{'partitions':{shown["partitions"]},'drains':1,'ignoresDeletedTopics':true}}");
+            case "cancel moves":
+                shown = await first.GetAsync("reassignments/cancellation");
+                return ($"POST reassignments/cancellation?preview={shown["preview"]}", $"{shown["partitions"]}");
             case "send again":
                 return ($"POST {path}/records/0/0/resend?timestampMs=1000", "{}");
             default:
@@ -151,6 +156,15 @@ public sealed class PreviewTests(TwoConsoles nodes) : IClassFixture<TwoConsoles>
                 await Admin.AlterPartitionReassignmentsAsync(
                     new Dictionary<TopicAndPartition, IReadOnlyList<int>?> { [new(_topic, 0)] = [1, 2] });
                 break;
+            case "the topic is deleted":
+                await Admin.PurgeTopicAsync(_topic);
+                break;
+            case "a long move begins":
+                await WriteAsync(3, timestampMs: 2_000, valueBytes: 900_000);
+                await SetAsync(ConfigResourceType.Topic, _topic, "follower.replication.throttled.replicas", "*");
+                await SetAsync(ConfigResourceType.Broker, "2", "follower.replication.throttled.rate", "1");
+                await nodes.AgreeAsync();
+                goto case "the partition moves";
             case "its target is cordoned":
                 await Admin.SetCordonedAsync(2, true);
                 break;
@@ -169,12 +183,12 @@ public sealed class PreviewTests(TwoConsoles nodes) : IClassFixture<TwoConsoles>
         await CommitAsync(1);
     }
 
-    private async Task WriteAsync(int count, long timestampMs)
+    private async Task WriteAsync(int count, long timestampMs, int valueBytes = 1)
     {
         await using var producer = new Producer(new() { BootstrapServers = nodes.First.BootstrapServers });
         for (var at = 0; at < count; at++)
         {
-            await producer.ProduceAsync(_topic, new() { Value = new byte[1], TimestampMs = timestampMs });
+            await producer.ProduceAsync(_topic, new() { Value = new byte[valueBytes], TimestampMs = timestampMs });
         }
     }
 

@@ -6,6 +6,9 @@ namespace FastLog.WebConsole.Tests.Api;
 /// <summary>A cluster of two brokers, each with its console. The first is also the controller.</summary>
 public sealed class TwoConsoles : IAsyncLifetime
 {
+    // The controller's configuration decides whether a deleted topic is kept, so no preview may go by this.
+    private const string OfNoEffect = "delete.topic.retention.ms=0";
+
     private readonly ReservedPorts _ports = new(1);
 
     public RunningConsole First { get; private set; } = null!;
@@ -26,7 +29,7 @@ public sealed class TwoConsoles : IAsyncLifetime
             .. cluster, "node.id=1", "process.roles=broker,controller",
             $"listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:{_ports[0]}",
         ]);
-        Second = await RunningConsole.StartAsync([.. cluster, "node.id=2", "process.roles=broker"]);
+        Second = await RunningConsole.StartAsync([.. cluster, "node.id=2", "process.roles=broker", OfNoEffect]);
         Admin = new(new() { BootstrapServers = First.BootstrapServers });
     }
 
@@ -41,6 +44,7 @@ public sealed class TwoConsoles : IAsyncLifetime
     public async Task RestoreDefaultsAsync()
     {
         await Admin.SetCordonedAsync(2, false);
+        await First.SendAsync("DELETE reassignments");
         await Admin.IncrementalAlterConfigsAsync(
             ConfigResourceType.Broker, "", [new("delete.topic.retention.ms", ConfigChangeKind.Delete, null)]);
     }

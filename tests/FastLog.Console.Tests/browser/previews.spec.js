@@ -221,7 +221,7 @@ test.describe("three brokers", () => {
     await expect.poll(async () => (await first.api("GET", "cluster/freshness")).stale).toBe(true);
     for (const query of ["", "?plan=balance"]) {
       await page.goto(`${first.url}#/reassignments${query}`);
-      await expect(page.getByRole("alert")).toHaveText(/^Reassignments need a controller, but nodes 2 and 3 do not/);
+      await expect(page.getByRole("alert")).toHaveText(/^This needs a controller, but nodes 2 and 3 do not/);
     }
     await expect(page.locator("main")).not.toContainText("A broker cannot be reached");
   });

@@ -82,6 +82,8 @@ public sealed class ChangeDescriberTests
 
         _file = FileWith("log.retention.hours=1");
         Assert.Equal("retention.ms=1 (was 3600000, from the file of broker 1)", OfNewTopic("b"));
+        Assert.Equal("log.retention.ms=7", Set(4, "2", "log.retention.ms", "7"));
+        Set(4, "2", "log.retention.ms", null);
         Assert.Equal(
             "log.retention.ms=30 (was 3600000, from the file of broker 1)", Set(4, "", "log.retention.ms", "30"));
         Assert.Equal("retention.ms=1 (was 30, from all brokers)", OfNewTopic("c"));
@@ -117,7 +119,7 @@ public sealed class ChangeDescriberTests
         return Set(2, name, "retention.ms", "1");
     }
 
-    private string Set(sbyte type, string name, string key, string value) =>
+    private string Set(sbyte type, string name, string key, string? value) =>
         Assert.Single(Make(new ConfigRecord { ResourceType = type, ResourceName = name, Name = key, Value = value }))
             .Split(": ", 2)[1];
 

@@ -13,6 +13,8 @@ public sealed class ConfigAmountsTests(CommandBroker broker) : IClassFixture<Com
     [InlineData("retention.ms", "1h 30min", "5400000")]
     [InlineData("retention.ms", "1.1\u00a0h", "3960000")]
     [InlineData("retention.ms", "500 ms", "500")]
+    [InlineData("retention.ms", "1h30m", "5400000")]
+    [InlineData("retention.ms", "0.125 s", "125")]
     [InlineData("log.retention.hours", "7d", "168")]
     [InlineData("consumer.session.timeout.ms", "45 s", "45000")]
     [InlineData("retention.bytes", "1.5 GiB", "1610612736")]
@@ -31,6 +33,9 @@ public sealed class ConfigAmountsTests(CommandBroker broker) : IClassFixture<Com
     [Theory]
     [InlineData("retention.ms", "1M", "a time such as")]
     [InlineData("retention.ms", "6 months", "a time such as")]
+    [InlineData("retention.ms", "6m", "two meanings")]
+    [InlineData("retention.ms", "3.600 s", "two meanings")]
+    [InlineData("retention.bytes", "1.500 MB", "two meanings")]
     [InlineData("retention.ms", "1,5 d", "a time such as")]
     [InlineData("retention.ms", "1 GiB", "a time such as")]
     [InlineData("retention.ms", "0.5 ms", "whole number of milliseconds")]
@@ -80,6 +85,26 @@ public sealed class ConfigAmountsTests(CommandBroker broker) : IClassFixture<Com
         Assert.StartsWith("line 2: retention.ms: '1M'", refusal.Message, StringComparison.Ordinal);
 
         static TeamFile Read(string text) => TeamFileReader.Read(YamlValue.Parse(text));
+    }
+
+    [Theory]
+    [InlineData("alter", "retention.ms=30 d")]
+    [InlineData("alter", "retention.ms=6 months")]
+    [InlineData("alter", "retention.bytes=5 GiB")]
+    [InlineData("create", "retention.ms=2 weeks")]
+    public async Task A_unit_without_quotes_is_not_taken_for_a_further_topic(string verb, string words)
+    {
+        var topic = $"unquoted-{words.Split(' ')[1]}";
+        if (verb == "alter")
+        {
+            await broker.Admin.CreateTopicAsync(new(topic, 1));
+        }
+
+        var said = await broker.Shell.SucceedAsync($"! fastlog topic {verb} {topic} --config {words} 2>&1");
+
+        Assert.Contains($"write {words.Replace(" ", "")}", said, StringComparison.Ordinal);
+        Assert.Equal(
+            verb == "alter" ? 1 : 0, (await broker.Admin.ListChangesAsync(new() { Resource = topic })).Count);
     }
 
     [Fact]

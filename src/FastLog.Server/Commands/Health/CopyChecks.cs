@@ -75,7 +75,7 @@ internal static class CopyChecks
 
     /// <summary>The replication factor that a broker gives new topics; null if it leaves that to the controller.
     /// </summary>
-    public static int? FactorOf(IReadOnlyList<ConfigEntry> configs) =>
+    private static int? FactorOf(IReadOnlyList<ConfigEntry> configs) =>
         configs.FirstOrDefault(config => config.Name == "default.replication.factor") is { } factor
         && (factor.Source != ConfigSource.Default || !RulesInForce.AreKnownTo(configs))
         && int.TryParse(factor.Value, CultureInfo.InvariantCulture, out var count)

@@ -81,28 +81,12 @@ internal sealed class FactFinder(AdminClient admin, Attendance attendance, Cance
         return facts with { Checks = checks };
     }
 
-    // The answers are large, so all brokers are asked only if new topics may get a single replica.
+    // Any broker's own file can give one replica to the topics that are created through it.
     private async Task<Dictionary<int, IReadOnlyList<ConfigEntry>>> ReadConfigsAsync(List<int> ids)
     {
-        Dictionary<int, IReadOnlyList<ConfigEntry>> configs = [];
-        await AddAsync([.. ids.Where(id => id == ids[0] || id == attendance.Quorum?.LeaderId)]).ConfigureAwait(false);
-        if (configs.Values.Any(one => CopyChecks.FactorOf(one) == 1))
-        {
-            await AddAsync([.. ids.Except(configs.Keys)]).ConfigureAwait(false);
-        }
-
-        return configs;
-
-        async Task AddAsync(List<int> asked)
-        {
-            var answers = await Task.WhenAll(asked.Select(id => TryAsync(
-                admin.DescribeConfigsAsync(ConfigResourceType.Broker, $"{id}", cancellationToken))))
-                .ConfigureAwait(false);
-            foreach (var (id, answer) in asked.Zip(answers).Where(one => one.Second is not null))
-            {
-                configs[id] = answer!;
-            }
-        }
+        var answers = await Task.WhenAll(ids.Select(id => TryAsync(
+            admin.DescribeConfigsAsync(ConfigResourceType.Broker, $"{id}", cancellationToken)))).ConfigureAwait(false);
+        return ids.Zip(answers).Where(one => one.Second is not null).ToDictionary(one => one.First, one => one.Second!);
     }
 
     private async Task<BrokerFacts> ReadBrokerAsync(int id)

@@ -7,14 +7,21 @@ namespace FastLog.Server.Commands.Output;
 /// nothing.</summary>
 internal static class EmptyList
 {
-    /// <summary>Says so on stderr if a list is empty and the user may not describe the cluster.</summary>
+    /// <summary>Says so on stderr if a list is empty and the user is no administrator of the cluster.</summary>
     public static async Task ExplainAsync(
         AdminClient admin, int count, string things, CancellationToken cancellationToken)
     {
-        if (count == 0
-            && !await admin.MayOnClusterAsync(AclOperation.Describe, cancellationToken).ConfigureAwait(false))
+        try
         {
-            Notices.Tell([$"only the {things} that your ACLs let you describe are listed"]);
+            if (count == 0
+                && !await admin.MayOnClusterAsync(AclOperation.Alter, cancellationToken).ConfigureAwait(false))
+            {
+                Notices.Tell([$"only the {things} that your ACLs let you describe are listed"]);
+            }
+        }
+        catch (KafkaException)
+        {
+            // The list itself has been read, so the command has not failed.
         }
     }
 }

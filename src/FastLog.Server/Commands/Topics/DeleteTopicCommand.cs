@@ -42,15 +42,16 @@ internal static class DeleteTopicCommand
                     Notices.Tell([$"a topic {name} that was deleted earlier stays: 'fastlog topic purge' erases it"]);
                 }
 
-                if (Confirmation.IsNeeded(parsed, yes)
-                    && !await AskAsync(admin, name, purges, cancellationToken).ConfigureAwait(false))
+                var id = Confirmation.IsNeeded(parsed, yes)
+                    ? await AskAsync(admin, name, purges, cancellationToken).ConfigureAwait(false)
+                    : Guid.Empty;
+                if (id is null)
                 {
                     wasDeclined = true;
                     return;
                 }
 
-                await (purges ? admin.PurgeTopicAsync(name, cancellationToken)
-                    : admin.DeleteTopicAsync(name, cancellationToken)).ConfigureAwait(false);
+                await admin.DeleteTopicByIdAsync(name, id.Value, purges, cancellationToken).ConfigureAwait(false);
                 deleted.Add(name);
                 Console.WriteLine($"deleted topic {name}");
                 if (mirrors.TryGetValue(name, out var mirror) && mirror.Length > 0)
@@ -63,12 +64,13 @@ internal static class DeleteTopicCommand
         return command;
     }
 
-    private static async Task<bool> AskAsync(
+    /// <returns>The id of the topic that may be deleted; null for none.</returns>
+    private static async Task<Guid?> AskAsync(
         AdminClient admin, string name, bool purges, CancellationToken cancellationToken)
     {
         var plan = await TopicDeletion.PlanAsync(admin, name, purges, cancellationToken).ConfigureAwait(false);
         var lines = await TopicUsers.DescribeAsync(admin, name, cancellationToken).ConfigureAwait(false);
-        return await Confirmation.AskAsync(
+        var isConfirmed = await Confirmation.AskAsync(
                 [$"topic {name}:", .. lines.DefaultIfEmpty("no recent use was found").Select(line => $"  {line}")],
                 plan.KeptMs switch
                 {
@@ -81,6 +83,7 @@ internal static class DeleteTopicCommand
                 plan.Preview,
                 (await TopicDeletion.PlanAsync(admin, name, purges, cancellationToken).ConfigureAwait(false)).Preview,
                 $"topic {name} was not deleted: it was created again, or its time for a restore has changed");
+        return isConfirmed ? plan.TopicId : null;
     }
 
     // It only adds notices, so its failure neither stops a deletion nor makes one look failed.

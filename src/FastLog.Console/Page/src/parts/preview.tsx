@@ -1,7 +1,7 @@
 // What is confirmed is what was previewed, or nothing.
 import type { ComponentChildren as Children } from "preact";
 import { useState } from "preact/hooks";
-import { type Failure, send, usePolled } from "../api";
+import { type Failure, type Rights, send, usePolled } from "../api";
 import type { Query } from "../route";
 import { Form, type FormProps, Opener, type Values, valuesOf } from "./forms";
 import { Loaded } from "./layout";
@@ -68,16 +68,17 @@ export function useAsked(initial?: Values) {
 type ActionProps<T> = Pick<Props<T>, "read"> & {
   label: string;
   title: string;
-  /** The name that must be typed first. */
-  name: string;
+  needs?: keyof Rights;
+  /** The name that must be typed first, if the step cannot be undone. */
+  name?: string;
   run: (shown: T, confirm: Confirm) => ReturnType<FormProps["run"]>;
   children: (shown: T) => Children;
 };
 
-/** A button for a step that cannot be undone, whose dialog holds the preview. */
-export function PreviewedAction<T extends Named>({ label, title, name, read, run, children }: ActionProps<T>) {
+/** A button whose dialog holds the preview. */
+export function PreviewedAction<T extends Named>({ label, title, needs, name, read, run, children }: ActionProps<T>) {
   return (
-    <Opener label={label} title={title} look="danger">
+    <Opener label={label} title={title} needs={needs} look={name ? "danger" : ""}>
       {(close) => (
         <div class="stack">
           <Preview

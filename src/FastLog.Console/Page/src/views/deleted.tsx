@@ -25,7 +25,7 @@ const Kept = ({ keptMs }: Deletion) =>
       0, or one of its nodes runs Kafka or FastLog before 0.9.0.
     </p>
   ) : keptMs === null ? (
-    <p class="notice warn">Clients lose it at once. A broker of an earlier release does not say whether it is kept.</p>
+    <p class="notice warn">Clients lose it at once. The controller does not say whether it is kept, as with 0.9.0.</p>
   ) : (
     <p>Clients lose it at once. You can restore it for {duration(keptMs)}, unless the disks need its space earlier.</p>
   );

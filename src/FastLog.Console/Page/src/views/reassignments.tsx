@@ -1,9 +1,9 @@
 import { useContext } from "preact/hooks";
-import { get, type Paged, refresh, RightsContext, send, useApi } from "../api";
+import { get, type Paged, refresh, RightsContext, useApi } from "../api";
 import { bytes, count, duration, plural, sum } from "../format";
 import { Action, Field, type Values } from "../parts/forms";
 import { Badge, Card, Heading, Loaded, Missing, Replicas } from "../parts/layout";
-import { type Confirm, Preview } from "../parts/preview";
+import { type Confirm, Preview, PreviewedAction } from "../parts/preview";
 import { type Column, LongTable, PagedTable } from "../parts/tables";
 import { go, link, route } from "../route";
 import { Balancing, Cordon } from "./balancing";
@@ -209,16 +209,30 @@ function Start({ planned, deletedTopics, uncordons, confirm }: StartProps) {
   );
 }
 
+type Cancellation = { partitions: Move[]; preview: string };
+
+function CancelMoves() {
+  const path = "reassignments/cancellation";
+  async function run(shown: Cancellation, confirm: Confirm) {
+    const { partitions } = await confirm<{ partitions: Move[] }>("POST", path, shown.partitions);
+    return `Cancelled ${plural(partitions.filter((move) => !move.error).length, "move")}.`;
+  }
+  const label = "Cancel moves";
+  return (
+    <PreviewedAction needs="alter" label={label} title={label} read={() => get<Cancellation>(path)} run={run}>
+      {({ partitions }) => (
+        <p>This puts {plural(partitions.length, "moving partition")} back on the old replicas, whoever began the move.</p>
+      )}
+    </PreviewedAction>
+  );
+}
+
 function Progress() {
   const answer = useApi<{ moving: Paged<Move>; copyBytes: number; last: LastMove | null; forecast: Forecast | null }>(
     "reassignments",
     { page: route().query.page },
     2000,
   );
-  async function cancel() {
-    const { partitions } = await send<{ partitions: Move[] }>("DELETE", "reassignments");
-    return `Cancelled ${plural(partitions.filter((move) => !move.error).length, "move")}.`;
-  }
   return (
     <Loaded answer={answer}>
       {({ moving, copyBytes, last, forecast }) => (
@@ -256,9 +270,7 @@ function Progress() {
                       ? `${bytes(forecast.bytesPerSecond)}/s, about ${duration(forecast.leftMs)} to go`
                       : "no progress seen lately"}
                   </span>
-                  <Action needs="alter" label="Cancel moves" run={cancel}>
-                    <p>All partitions that are moving go back to their old replicas, whoever began their moves.</p>
-                  </Action>
+                  <CancelMoves />
                 </div>
               )
             }
