@@ -131,7 +131,7 @@ export function Dialog(props: {
   );
 }
 
-type OpenerProps = { label: string; title?: string; needs?: keyof Rights };
+type OpenerProps = { label: string; title?: string; needs?: keyof Rights; onOpen?: () => void };
 
 /** A button that opens a dialog. A read-only console has none, nor has a user who lacks the right that it needs. */
 export function Opener(props: OpenerProps & { look: string; children: (close: () => void) => Children }) {
@@ -139,9 +139,13 @@ export function Opener(props: OpenerProps & { look: string; children: (close: ()
   const [open, setOpen] = useState(false);
   const rights = useContext(RightsContext);
   if (useContext(SessionContext).readOnly || (needs && rights?.[needs] === false)) return null;
+  function onClick() {
+    props.onOpen?.();
+    setOpen(true);
+  }
   return (
     <>
-      <button class={props.look} onClick={() => setOpen(true)}>
+      <button class={props.look} onClick={onClick}>
         {label}
       </button>
       {open && (
@@ -156,8 +160,14 @@ export function Opener(props: OpenerProps & { look: string; children: (close: ()
 type ActionProps = Omit<FormProps, "submit"> & OpenerProps & { submit?: string; primary?: boolean };
 
 /** A button that opens a form. */
-export const Action = ({ label, title, submit = label, primary, needs, ...form }: ActionProps) => (
-  <Opener label={label} title={title} needs={needs} look={primary ? "primary" : form.confirm ? "danger" : ""}>
+export const Action = ({ label, title, submit = label, primary, needs, onOpen, ...form }: ActionProps) => (
+  <Opener
+    label={label}
+    title={title}
+    needs={needs}
+    onOpen={onOpen}
+    look={primary ? "primary" : form.confirm ? "danger" : ""}
+  >
     {(close) => <Form {...form} submit={submit} close={close} />}
   </Opener>
 );

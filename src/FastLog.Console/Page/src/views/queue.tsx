@@ -86,7 +86,10 @@ function Letters({ id, topic, kafkaFormat }: { id: string; topic: string; kafkaF
   const unsent = kafkaFormat ? [] : rows.filter((letter) => !sent.has(keyOf(letter)));
   const isWhole = !running && !cursor && !scan.next && !scan.failure && !scan.missing?.length;
 
-  function sendAgain(label: string, letters: ShownRecord[]) {
+  // Letters that arrive while the dialog is open are no part of what it asks.
+  const [asked, setAsked] = useState(new Set<string>());
+  function sendAgain(label: string, listed: ShownRecord[]) {
+    const letters = listed.filter((letter) => asked.has(keyOf(letter)));
     async function run() {
       const places = letters.map(({ partition, offset, timestampMs }) => ({ partition, offset, timestampMs }));
       const outcomes = await send<Outcome[]>("POST", "group/dead-letters", places, { id, shownTopic: topic });
@@ -98,7 +101,13 @@ function Letters({ id, topic, kafkaFormat }: { id: string; topic: string; kafkaF
     }
     const topics = [...new Set(letters.map((letter) => headerOf(letter, "topic")))].join(", ");
     return (
-      <Action label={label} title={`Send ${plural(letters.length, "record")} again`} submit="Send" run={run}>
+      <Action
+        label={label}
+        title={`Send ${plural(letters.length, "record")} again`}
+        submit="Send"
+        run={run}
+        onOpen={() => setAsked(new Set(listed.map(keyOf)))}
+      >
         <p>Key, value and headers are written to {topics} again, so every group that reads there gets them.</p>
         <p>The dead letters stay in {topic} until its retention removes them, or you empty it.</p>
       </Action>
