@@ -221,7 +221,7 @@ function CancelMoves() {
   return (
     <PreviewedAction needs="alter" label={label} title={label} read={() => get<Cancellation>(path)} run={run}>
       {({ partitions }) => (
-        <p>This puts {plural(partitions.length, "moving partition")} back on the old replicas, whoever began the move.</p>
+        <p>This puts {plural(partitions.length, "moving partition")} back on the old replicas, whoever moves them.</p>
       )}
     </PreviewedAction>
   );
