@@ -100,8 +100,10 @@ public sealed class ConfigAmountsTests(CommandBroker broker) : IClassFixture<Com
             await broker.Admin.CreateTopicAsync(new(topic, 1));
         }
 
-        var said = await broker.Shell.SucceedAsync($"! fastlog topic {verb} {topic} --config {words} 2>&1");
+        var (exitCode, _, said) = await broker.Shell.RunAsync($"fastlog topic {verb} {topic} --config {words}");
 
+
+        Assert.NotEqual(0, exitCode);
         Assert.Contains($"write {words.Replace(" ", "")}", said, StringComparison.Ordinal);
         Assert.Equal(
             verb == "alter" ? 1 : 0, (await broker.Admin.ListChangesAsync(new() { Resource = topic })).Count);

@@ -344,11 +344,13 @@ internal sealed class BrokerCluster
         return null;
     }
 
-    /// <summary>What production's health checks find first on any broker; null when health is ok.</summary>
+    /// <summary>What production's health checks find first on any broker; null when health is ok. Refused writes are
+    /// left out: that warning rightly goes on for five minutes after a fault has fenced a producer, and the simulated
+    /// producers judge their own errors.</summary>
     public string? FindComplaint() => Brokers.FirstOrDefault(one => !one.IsServing || one.IsPaused) is { } absent
         ? $"broker {absent.Id} does not answer"
         : Brokers.SelectMany(broker => HealthReport.Of(broker.ReadFacts()).Checks
-            .Where(check => check.Status != HealthStatus.Ok)
+            .Where(check => check.Status != HealthStatus.Ok && check.Name != RefusedWritesCheck.Name)
             .Select(check => $"health of broker {broker.Id} says \"{check.Name}: {check.Reason}\"")).FirstOrDefault();
 
     /// <summary>The checked partitions and their replicas in words.</summary>

@@ -17,7 +17,7 @@ public sealed class ConfirmationTests
     [InlineData("topic delete t --purge", "t is replaced", "for good.*t was not deleted", "t kept: old")]
     [InlineData("topic purge old", "old is restored and deleted again", "restored or purged already", "t kept: old")]
     [InlineData(Restart, "records arrive", "command for node 1 failed", "t kept: old restarted")]
-    [InlineData(Restart, "a topic is created", "the plan has changed", "t u kept: old")]
+    [InlineData(Restart, "a broker joins", "the plan has changed", "t kept: old")]
     public async Task A_yes_holds_only_for_what_was_shown(string line, string change, string said, string outcome)
     {
         Needs.Program("script");
@@ -70,7 +70,8 @@ public sealed class ConfirmationTests
                 await admin.DeleteTopicAsync("old");
                 break;
             default:
-                await admin.CreateTopicAsync(new("u"));
+                await cluster.StartAsync(2);
+                await Wait.UntilAsync(async () => (await admin.DescribeClusterAsync()).Brokers.Count == 2, change);
                 break;
         }
     }
