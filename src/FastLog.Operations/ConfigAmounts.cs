@@ -49,9 +49,9 @@ public static partial class ConfigAmounts
             ? limit
             : throw new FormatException($"cannot set {key}: '{text}' is not a number");
 
-    /// <summary>Whether two words of a command are one amount that lacks its quotes, as in retention.ms=30 d.</summary>
-    public static bool AreOneAmount(string setting, string next) =>
-        setting.Split('=') is [var key, [.., >= '0' and <= '9']] && UnitOf(key) is not null && UnitWord().IsMatch(next);
+    /// <summary>Whether a word of a command gives a time or a size to a key, as retention.ms=30 does.</summary>
+    public static bool IsAmount(string setting) =>
+        setting.Split('=') is [var key, [>= '0' and <= '9', ..]] && UnitOf(key) is not null;
 
     /// <summary>A value with a unit if that loses nothing, so that it can be typed again; else as it is.</summary>
     public static string Show(string key, string value) =>
@@ -97,14 +97,9 @@ public static partial class ConfigAmounts
         _ => null,
     };
 
-    // 6m may be meant as months, and 3.600 s as an hour. Read the short way, either would delete records.
-    [GeneratedRegex(@"\A[0-9.]+\s?m\z|(?<![0-9])[1-9][0-9]{0,2}\.[0-9]{3}(?![0-9])")]
+    // 6m and 6m15d may be meant as months, and 3.600 s as an hour. Read the short way, each would delete records.
+    [GeneratedRegex(@"\A[0-9.]+\s?m\z|[0-9]\s?m\s?[0-9.]+\s?[hdw]|(?<![0-9])[1-9][0-9]{0,2}\.[0-9]{3}(?![0-9])")]
     private static partial Regex Unclear();
-
-    [GeneratedRegex(
-        @"\A(?:(?i:ms|mins?|secs?|(?:second|minute|hour|day|week|month|year|byte)s?|[kmgtp]i?b)"
-        + @"|[smhdwyBKMGT])(?:/s)?\z")]
-    private static partial Regex UnitWord();
 
     [GeneratedRegex(@"\A[a-z0-9._]+(?==| deleted \()")]
     private static partial Regex Setting();

@@ -49,7 +49,11 @@ internal static class TopicApis
             ApiKey.DeleteTopics,
             Parts(Topic(Delete, Delete)),
             active => active.PartitionQuotas.Before(
-                new DeleteTopicsHandler(active.Node.Controller), strictVersionMin: 5)),
+                new DeleteTopicsHandler(active.Node.Controller), strictVersionMin: 5),
+            first: service => service is ClientService broker
+                ? new ForwardingHandler<DeleteTopicsRequest, DeleteTopicsResponse>(
+                    new KeepingGate(broker.Controller, broker.Node).AskAsync)
+                : null),
         Api.Forwarded(
             ApiKey.CreatePartitions,
             Parts(Topic(Alter)),

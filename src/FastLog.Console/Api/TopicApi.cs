@@ -3,6 +3,7 @@ using FastLog.Client;
 using FastLog.Operations;
 using FastLog.Operations.Moves;
 using FastLog.Operations.Usage;
+using FastLog.Protocol;
 using FastLog.WebConsole.Sessions;
 using FastLog.WebConsole.Views;
 using Microsoft.AspNetCore.Builder;
@@ -160,7 +161,16 @@ internal static class TopicApi
             preview,
             async () => (plan = await TopicDeletion.PlanAsync(session.Admin, topic, false, session.Ended)).Preview,
             $"Since the preview, {topic} was created again, or the time for which it can be restored has changed.");
-        await session.Admin.DeleteTopicByIdAsync(topic, plan?.TopicId ?? Guid.Empty, purges: false, session.Ended);
+        try
+        {
+            await session.Admin.DeleteTopicByIdAsync(topic, plan?.TopicId ?? Guid.Empty, purges: false, session.Ended);
+        }
+        catch (KafkaException e) when (e.ErrorCode == ErrorCode.UnknownTopicId)
+        {
+            throw ApiException.PreviewChanged($"Since the preview, somebody else has deleted {topic}.");
+        }
+
+
         return TypedResults.NoContent();
     }
 

@@ -14,13 +14,8 @@ public sealed partial class ControllerState
     public const int TransactionEndsMax = 10_000;
 
     /// <summary>For how long a topic that is deleted now is kept; 0 while a node could not keep it.</summary>
-    /// <param name="image">The cluster.</param>
-    /// <param name="isVoter">Whether a controller is in the quorum. One that has left may stay registered.</param>
     internal long KeepingMsIn(MetadataImage image, Func<int, bool> isVoter) =>
-        image.Brokers.ToArray().All(broker => Deletions.AreKeptBy(broker.Features))
-        && image.Controllers.All(one => !isVoter(one.Id) || Deletions.AreKeptBy(one.Features))
-            ? _options.Config.In(image).DeletedTopicRetentionMs
-            : 0;
+        Deletions.AreKeptIn(image, isVoter) ? _options.Config.In(image).DeletedTopicRetentionMs : 0;
 
     /// <summary>Purges the deleted topics whose time is over, and the oldest of too many.</summary>
     internal Decision<IReadOnlyList<Deletion>> PurgeExpired(MetadataImage image, long unixMs)

@@ -41,6 +41,13 @@ public sealed class Deletions
     public static bool AreKeptBy(IEnumerable<SupportedFeature> features) =>
         features.Any(feature => feature.Name == Feature.Name);
 
+    /// <summary>Whether all nodes of a cluster can keep deleted topics.</summary>
+    /// <param name="image">The cluster.</param>
+    /// <param name="isVoter">Whether a controller is in the quorum. One that has left may stay registered.</param>
+    public static bool AreKeptIn(MetadataImage image, Func<int, bool> isVoter) =>
+        image.Brokers.ToArray().All(broker => AreKeptBy(broker.Features))
+        && image.Controllers.All(one => !isVoter(one.Id) || AreKeptBy(one.Features));
+
     /// <summary>The deletion of a topic id; null if the topic exists, or is gone for good.</summary>
     public Deletion? Find(Guid topicId) => _byId.GetValueOrDefault(topicId);
 

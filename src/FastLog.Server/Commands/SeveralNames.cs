@@ -17,13 +17,15 @@ internal static class SeveralNames
     public static async Task<int> ForEachAsync(
         ParseResult parsed, Argument<string[]> names, Func<string, Task> run, CancellationToken cancellationToken)
     {
-        // The unit would be taken for a further name, after the first topic has got a retention of 30 milliseconds.
+        // In "orders --config retention.ms=24 hrs", the unit would be taken for a further name, after orders has got a
+        // retention of 24 milliseconds. No list of units would be complete, so the place of the word decides.
+        var given = parsed.GetResult(names)!.Tokens;
         foreach (var (word, next) in parsed.Tokens.Zip(parsed.Tokens.Skip(1)))
         {
-            if (ConfigAmounts.AreOneAmount(word.Value, next.Value))
+            if (given.Count > 1 && given.Contains(next) && ConfigAmounts.IsAmount(word.Value))
             {
                 throw new FormatException(
-                    $"'{next.Value}' looks like the unit of {word.Value}: write {word.Value}{next.Value}. If it is a "
+                    $"'{next.Value}' may be a part of {word.Value}. If so, write {word.Value}{next.Value}. If it is a "
                     + "name, put it before the options");
             }
         }

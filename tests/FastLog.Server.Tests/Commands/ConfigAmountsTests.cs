@@ -34,6 +34,7 @@ public sealed class ConfigAmountsTests(CommandBroker broker) : IClassFixture<Com
     [InlineData("retention.ms", "1M", "a time such as")]
     [InlineData("retention.ms", "6 months", "a time such as")]
     [InlineData("retention.ms", "6m", "two meanings")]
+    [InlineData("retention.ms", "6m15d", "two meanings")]
     [InlineData("retention.ms", "3.600 s", "two meanings")]
     [InlineData("retention.bytes", "1.500 MB", "two meanings")]
     [InlineData("retention.ms", "1,5 d", "a time such as")]
@@ -90,6 +91,8 @@ public sealed class ConfigAmountsTests(CommandBroker broker) : IClassFixture<Com
     [Theory]
     [InlineData("alter", "retention.ms=30 d")]
     [InlineData("alter", "retention.ms=6 months")]
+    [InlineData("alter", "retention.ms=24 hrs")]
+    [InlineData("alter", "retention.ms=1d 12h")]
     [InlineData("alter", "retention.bytes=5 GiB")]
     [InlineData("create", "retention.ms=2 weeks")]
     public async Task A_unit_without_quotes_is_not_taken_for_a_further_topic(string verb, string words)
