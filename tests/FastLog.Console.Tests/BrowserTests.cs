@@ -11,14 +11,24 @@ namespace FastLog.WebConsole.Tests;
 [Trait("Speed", "Slow")]
 public sealed class BrowserTests
 {
-    // One run takes all spec files, so that Playwright and Chromium start once. Its output names the cases that fail.
-    [Fact]
-    public async Task The_console_works_in_a_browser()
+    public static TheoryData<string> SpecFiles =>
+    [
+        .. Directory.GetFiles(Metadata("BrowserPath"), "*.spec.js").Select(path => Path.GetFileName(path))
+            .Order(StringComparer.Ordinal),
+    ];
+
+    // Each file has a run of its own, so that the time limit of a run does not depend on how many files there are.
+    [Theory]
+    [MemberData(nameof(SpecFiles))]
+    public async Task The_console_works_in_a_browser(string specFile)
     {
         Needs.NodePackages(Metadata("BrowserPath"));
         Needs.Program(Needs.IsOnPath("chromium") ? "chromium" : "chromium-headless-shell");
+
+        // A run empties its folder, and would take the pictures of the failures before it along.
+        var pictures = $"--output=../../../artifacts/console-tests/{specFile}";
         using var playwright = Process.Start(
-            new ProcessStartInfo("node", ["node_modules/@playwright/test/cli.js", "test"])
+            new ProcessStartInfo("node", ["node_modules/@playwright/test/cli.js", "test", pictures, $"/{specFile}"])
             {
                 WorkingDirectory = Metadata("BrowserPath"),
                 RedirectStandardOutput = true,
@@ -34,7 +44,7 @@ public sealed class BrowserTests
             playwright.StandardOutput.ReadToEndAsync(), playwright.StandardError.ReadToEndAsync());
         await playwright.WaitForExitAsync();
 
-        Assert.True(playwright.ExitCode == 0, string.Concat(output));
+        Assert.True(playwright.ExitCode == 0, string.Concat(output).TrimStart());
     }
 
     private static string Metadata(string key) => typeof(BrowserTests).Assembly
