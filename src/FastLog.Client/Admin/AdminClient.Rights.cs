@@ -21,4 +21,40 @@ public sealed partial class AdminClient
                 : throw KafkaException.For(response.ErrorCode, "the cluster", response.ErrorMessage);
         },
         cancellationToken);
+
+    /// <summary>Those of some topics that the user may describe but not read; none before Kafka 2.3.</summary>
+    internal Task<List<string>> FindUnreadableAsync(IEnumerable<string> topics, CancellationToken cancellationToken) =>
+        RetryAsync<List<string>>(
+            AdminErrors.Read,
+            async () =>
+            {
+                var connection = await _cluster.AnyBrokerAsync(cancellationToken).ConfigureAwait(false);
+                if (!connection.Supports(ApiKey.Metadata, 8))
+                {
+                    return [];
+                }
+
+                var request = new MetadataRequest
+                {
+                    AllowAutoTopicCreation = false,
+                    IncludeTopicAuthorizedOperations = true,
+                    Topics = [],
+                };
+                foreach (var name in topics)
+                {
+                    request.Topics.Add().Name = name;
+                }
+
+                var response = await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false);
+
+                // A broker that does not say leaves the number negative.
+                return
+                [
+                    .. from topic in response.Topics
+                       where topic is { ErrorCode: ErrorCode.None, TopicAuthorizedOperations: >= 0 }
+                       where !AclOperations.Has(topic.TopicAuthorizedOperations, AclOperation.Read)
+                       select topic.Name!,
+                ];
+            },
+            cancellationToken);
 }

@@ -27,13 +27,17 @@ internal static class ApplyApi
     public static async Task<TeamApply> ApplyAsync(
         Session session, FileToApply body, string? preview = null, CancellationToken cancellationToken = default)
     {
+        string? now = null;
         var result = await TeamApply.RunAsync(
             session.Admin, TeamFile.Parse(body.File), body.Prune ?? new(), Accepts, cancellationToken);
-        return result.Executed ? result : result with { Preview = TeamApply.PreviewOf(result.Changes) };
+        return result.Executed ? result : result with { Preview = now };
 
-        bool Accepts(IReadOnlyList<TeamChange> changes) => preview is null || preview == TeamApply.PreviewOf(changes)
-            ? body.Execute
-            : throw ApiException.PreviewChanged("The file would now make other changes than those of the preview.");
+        bool Accepts(string planned)
+        {
+            now = planned;
+            return preview is null || preview == now ? body.Execute : throw ApiException.PreviewChanged(
+                "The file would now make other changes than those of the preview, or a topic was created again.");
+        }
     }
 
     /// <summary>Writes a file of the topics with a prefix, and of the ACLs and quotas of a user. Both may be repeated;

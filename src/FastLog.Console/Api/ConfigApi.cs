@@ -1,6 +1,7 @@
 using FastLog.Client;
 using FastLog.Configs;
 using FastLog.Operations;
+using FastLog.Operations.Teams;
 using FastLog.WebConsole.Sessions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -64,15 +65,20 @@ internal static class ConfigApi
     public static async Task<NoContent> ChangeAsync(
         Session session, string type, Dictionary<string, string?> values, string name = "")
     {
-        await session.Admin.IncrementalAlterConfigsAsync(
-            Find(type).Resource,
-            name,
-            [
-                .. values.Select(entry => entry.Value is null
-                    ? new Client.ConfigChange(entry.Key, ConfigChangeKind.Delete, null)
-                    : new(entry.Key, ConfigChangeKind.Set, ConfigAmounts.ToNumber(entry.Key, entry.Value))),
-            ],
-            cancellationToken: session.Ended);
+        var resource = Find(type).Resource;
+        Client.ConfigChange[] changes =
+        [
+            .. values.Select(entry => entry.Value is null
+                ? new Client.ConfigChange(entry.Key, ConfigChangeKind.Delete, null)
+                : new(entry.Key, ConfigChangeKind.Set, ConfigAmounts.ToNumber(entry.Key, entry.Value))),
+        ];
+        if (await MirroredConfigs.FindUndoneAsync(session.Admin, resource, name, changes, session.Ended)
+            is [var reason, ..])
+        {
+            throw new ApiException(StatusCodes.Status409Conflict, $"Nothing was changed, because {reason}.");
+        }
+
+        await session.Admin.IncrementalAlterConfigsAsync(resource, name, changes, cancellationToken: session.Ended);
         return TypedResults.NoContent();
     }
 

@@ -291,7 +291,8 @@ internal static class GroupApi
         await ApiException.RequirePreviewAsync(
             preview,
             ReadPreviewAsync,
-            "Since the preview, the group has committed other offsets, or records at the new offsets were deleted.");
+            "Since the preview, the group's offsets have changed, a topic was created again or restored, or records at "
+            + "the new offsets were deleted.");
         await reset.ExecuteAsync(session.Admin, session.Ended);
         return TypedResults.NoContent();
 

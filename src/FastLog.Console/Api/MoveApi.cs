@@ -111,7 +111,7 @@ internal static class MoveApi
             { Plan: "balance" } => MovePlans.Balance(layout),
             { Plan: "drain", Broker: { } broker } => MovePlans.Drain(layout, broker),
             { Plan: "leaders" } => MovePlans.PreferredLeaders(layout),
-            { Plan: "undo" } => MovePlans.Undo(layout, last?.Moves.Partitions ?? throw NoLastMove()),
+            { Plan: "undo" } => MovePlans.Undo(layout, last?.MovesOfTopicsIn(layout) ?? throw NoLastMove()),
             { Plan: "partition", Topic: { } topic, Partition: { } partition } =>
                 MovePlans.Place(layout, new(topic, partition), [.. query.Replicas.Split(',').Select(BrokerOf)]),
             { Plan: "topic", Topic: { } topic } => MovePlans.Spread(
@@ -170,8 +170,8 @@ internal static class MoveApi
         if (preview is not null && preview != PreviewOf(layout, moves.Partitions, needing))
         {
             throw ApiException.PreviewChanged(
-                "Since the preview, a topic of the plan was created again, a broker that is to get replicas has "
-                + "changed its state, or other deleted topics need the drained broker.");
+                "This is not the plan of that preview, or one of its topics was created again, a broker that is to get "
+                + "replicas has changed its state, or other deleted topics need the drained broker.");
         }
 
         if (!moves.IgnoresDeletedTopics && needing is [{ Name: var first }, ..])
@@ -182,7 +182,7 @@ internal static class MoveApi
                 + "such topics. To accept that, a program sets 'ignoresDeletedTopics'.");
         }
 
-        await session.Move.BeginAsync(moves, lifetime.ApplicationStopping);
+        await session.Move.BeginAsync(moves, layout.TopicIds, lifetime.ApplicationStopping);
         return TypedResults.Accepted("reassignments");
     }
 
@@ -227,14 +227,14 @@ internal static class MoveApi
     private static object?[] FactsOf(PartitionMove move) =>
         [move.Topic, move.Partition, string.Join(',', move.NewReplicas)];
 
-    // The request itself names the replicas before and after. Leaders and sizes drift, and so are left out.
+    // The request itself names the replicas before the move. Leaders and sizes drift, and so are left out.
     private static string PreviewOf(
         ClusterLayout layout, IReadOnlyList<PartitionMove> moves, IReadOnlyList<DeletedTopic> needing)
     {
         var gaining = moves.SelectMany(move => move.NewReplicas.Except(move.Replicas)).ToHashSet();
         return PreviewId.Of(
         [
-            .. moves.Select(move => (object?[])[layout.TopicIds.GetValueOrDefault(move.Topic), move.Partition]),
+            .. moves.Select(move => (object?[])[layout.TopicIds.GetValueOrDefault(move.Topic), .. FactsOf(move)]),
             .. layout.Brokers.Where(broker => !broker.IsOpen && gaining.Contains(broker.Id))
                 .Select(broker => (object?[])[broker.Id, broker.IsRunning, broker.IsCordoned]),
             .. needing.Select(topic => (object?[])[topic.Id]),

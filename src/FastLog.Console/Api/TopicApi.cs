@@ -42,7 +42,7 @@ internal sealed record ConsumerRow(string Id, string Type, string State, long? L
 
 /// <summary>Who has lately used a topic, and for how long it could be restored after its deletion. 'keptMs' is 0 if it
 /// would be erased at once, and null if that is not known.</summary>
-internal sealed record DeletionPreview(IReadOnlyList<TopicUse> Use, long? KeptMs, string Preview);
+internal sealed record DeletionPreview(IReadOnlyList<TopicUse> Use, long? KeptMs, string? Mirror, string Preview);
 
 /// <summary>The records of a partition that lie before an offset.</summary>
 internal sealed record RecordsBefore(int Partition, long Offset);
@@ -147,11 +147,13 @@ internal static class TopicApi
         Session session, string topic, CancellationToken cancellationToken)
     {
         var plan = await TopicDeletion.PlanAsync(session.Admin, topic, purges: false, cancellationToken);
-        return new(await TopicUsers.FindAsync(session.Admin, topic, cancellationToken), plan.KeptMs, plan.Preview);
+        var use = await TopicUsers.FindAsync(session.Admin, topic, cancellationToken);
+        return new(use, plan.KeptMs, plan.Mirror, plan.Preview);
     }
 
     /// <summary>Deletes a topic, which is kept for a restore; an internal one only with 'force'. With 'preview', it is
-    /// refused if the name is another topic's by now, or the topic would be kept for another time.</summary>
+    /// refused if the name is another topic's by now, the topic would be kept for another time, or its mirror
+    /// has changed.</summary>
     public static async Task<NoContent> DeleteAsync(
         Session session, string topic, bool force = false, string? preview = null)
     {
@@ -160,7 +162,7 @@ internal static class TopicApi
         await ApiException.RequirePreviewAsync(
             preview,
             async () => (plan = await TopicDeletion.PlanAsync(session.Admin, topic, false, session.Ended)).Preview,
-            $"Since the preview, {topic} was created again, or the time for which it can be restored has changed.");
+            $"Since the preview, {topic} was created again, or its mirror or its time for a restore has changed.");
         try
         {
             await session.Admin.DeleteTopicByIdAsync(topic, plan?.TopicId ?? Guid.Empty, purges: false, session.Ended);

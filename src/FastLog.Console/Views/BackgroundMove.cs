@@ -18,13 +18,14 @@ internal sealed class BackgroundMove(ClientOptions options, string user, LastMov
     public bool IsRunning => _isRunning;
 
     /// <summary>Returns when the brokers have been told.</summary>
-    public async Task BeginAsync(MoveRequest request, CancellationToken stopping)
+    public async Task BeginAsync(
+        MoveRequest request, IReadOnlyDictionary<string, Guid> topicIds, CancellationToken stopping)
     {
         var plan = new Reassignment(false, request.Partitions);
         var before = lastMoves.Change(user, last => last is { Running: true }
             ? throw new ApiException(
                 StatusCodes.Status409Conflict, "Partitions are still moving. Wait for them, or cancel the moves.")
-            : new(true, plan));
+            : new(true, plan) { TopicIds = topicIds });
         _isRunning = true;
         var admin = new AdminClient(options);
         var run = new MoveRun(admin, request.ThrottleBytesPerSecond);
@@ -49,7 +50,10 @@ internal sealed class BackgroundMove(ClientOptions options, string user, LastMov
             // A request that got no answer may have taken effect, so a cordon counts unless it was refused.
             _isRunning = false;
             lastMoves.Change(
-                user, _ => cordoned is null ? before : new(false, plan, e.Message) { Cordoned = cordoned });
+                user,
+                last => cordoned is null
+                    ? before
+                    : last! with { Running = false, Error = e.Message, Cordoned = cordoned });
             await admin.DisposeAsync();
             throw;
         }

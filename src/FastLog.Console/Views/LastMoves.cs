@@ -9,8 +9,15 @@ internal sealed record MoveOutcome(bool Running, Reassignment Moves, string? Err
     /// <summary>The broker that it cordoned in order to drain it.</summary>
     public int? Cordoned { get; init; }
 
+    /// <summary>The ids that its topics had when it began.</summary>
+    public IReadOnlyDictionary<string, Guid> TopicIds { get; init; } = new Dictionary<string, Guid>();
+
     /// <summary>The partitions whose moves this user took back.</summary>
     public HashSet<TopicAndPartition> Cancelled { get; init; } = [];
+
+    /// <summary>The moves without those whose topic has been replaced by another of the same name.</summary>
+    public IEnumerable<PartitionMove> MovesOfTopicsIn(ClusterLayout layout) => Moves.Partitions
+        .Where(move => TopicIds.GetValueOrDefault(move.Topic) == layout.TopicIds.GetValueOrDefault(move.Topic));
 
     public string? ErrorOf(PartitionMove move) =>
         move.Error is not null && Cancelled.Contains(new(move.Topic, move.Partition)) ? "you cancelled it" : move.Error;

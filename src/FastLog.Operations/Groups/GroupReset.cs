@@ -135,6 +135,15 @@ public sealed record GroupReset(
             throw HasMembers(GroupId, string.Create(CultureInfo.InvariantCulture, $"{MembersCount} members"));
         }
 
+        // A broker judges each topic of a commit on its own, and would reset the others.
+        var topics = Partitions.Select(one => one.Topic).Distinct();
+        if (await admin.FindUnreadableAsync(topics, cancellationToken).ConfigureAwait(false) is [var denied, ..])
+        {
+            throw new KafkaException(
+                ErrorCode.TopicAuthorizationFailed,
+                $"nothing was reset, because that takes Read on topic {denied}, which your ACLs do not allow");
+        }
+
         var offsets = Partitions.ToDictionary(
             item => new TopicAndPartition(item.Topic, item.Partition), item => item.NewOffset);
         var isShare = IsShareWanted

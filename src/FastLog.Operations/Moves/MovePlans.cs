@@ -66,8 +66,8 @@ public static class MovePlans
     public static Reassignment PreferredLeaders(ClusterLayout layout) =>
         To(layout, layout.Placed().ToDictionary(placed => placed.Partition, placed => placed.Replicas));
 
-    /// <summary>Puts partitions back where they were before they moved. One whose move failed counts only if it has
-    /// arrived all the same. If it lies elsewhere, somebody else has put it there. One that lies where it was is left
+    /// <summary>Puts partitions back where they were before they moved. Only those count that lie where the move was to
+    /// take them: any other has not arrived, or somebody else has moved it on. One that lies where it was is left
     /// alone, whoever leads it.</summary>
     public static Reassignment Undo(ClusterLayout layout, IEnumerable<PartitionMove> moved)
     {
@@ -75,7 +75,7 @@ public static class MovePlans
             from move in moved
             join now in layout.Partitions on new TopicAndPartition(move.Topic, move.Partition) equals now.Partition
             where !now.Metadata.Replicas.SequenceEqual(move.Replicas)
-            where move.Error is null || now.Metadata.Replicas.ToHashSet().SetEquals(move.NewReplicas)
+            where now.Metadata.Replicas.ToHashSet().SetEquals(move.NewReplicas)
             select (now.Partition, move)).ToDictionary();
         var plan = To(layout, undone.ToDictionary(pair => pair.Key, pair => pair.Value.Replicas));
         return new(false, [.. plan.Partitions.Select(back =>

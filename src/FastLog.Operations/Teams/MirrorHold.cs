@@ -28,9 +28,12 @@ internal sealed class MirrorHold(MirrorDescription mirror)
     public bool Holds(AclBinding acl) => _settings.Acls && _acls.ContainsKey($"{acl}")
         && (_isAllCopying || (AclRules.TopicOf(acl) is { } topic && _copies.ContainsKey(topic)));
 
-    /// <summary>Why a file cannot set a config that the mirror holds, and what can.</summary>
-    public string WhyNot(TeamChange change) =>
-        $"mirror {Name} would undo {change.Setting}={change.After} of topic {change.Name}: "
-        + (_settings.Configs.ContainsKey(change.Setting!) ? "set it" : "change it at the source, or set it")
-        + $" for all the mirror's topics with 'fastlog mirror update {Name} --config {change.Setting}={change.After}'";
+    /// <summary>Why a config that the mirror holds cannot be changed here, and what can.</summary>
+    public string WhyNot(TeamChange change) => change.After is null
+        ? $"mirror {Name} decides {change.Setting} of topic {change.Name}: change it at the source, or with 'fastlog "
+            + $"mirror update {Name}'"
+        : $"mirror {Name} would undo {change.Setting}={change.After} of topic {change.Name}: "
+            + (_settings.Configs.ContainsKey(change.Setting!) ? "set it" : "change it at the source, or set it")
+            + $" for all the mirror's topics with 'fastlog mirror update {Name} "
+            + $"--config {change.Setting}={change.After}'";
 }

@@ -30,10 +30,6 @@ public sealed record TeamApply(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Preview { get; init; }
 
-    /// <summary>The <see cref="PreviewId"/> of some changes.</summary>
-    public static string PreviewOf(IEnumerable<TeamChange> changes) => PreviewId.Of(
-        changes.Select(one => (object?[])[one.Action, one.Kind, one.Name, one.Setting, one.Before, one.After]));
-
     /// <summary>Compares, and has the cluster validate each change. With <paramref name="execute"/> it then makes the
     /// changes, unless one of them was refused. It works against Kafka too.</summary>
     /// <exception cref="KafkaException">No broker answers; nothing was changed.</exception>
@@ -41,12 +37,13 @@ public sealed record TeamApply(
         AdminClient admin, TeamFile file, Pruning pruning, bool execute, CancellationToken cancellationToken) =>
         RunAsync(admin, file, pruning, _ => execute, cancellationToken);
 
-    /// <summary>The same, but it makes the changes only if <paramref name="accepts"/> returns true for them.</summary>
+    /// <summary>The same, but it makes the changes only if <paramref name="accepts"/> returns true for their
+    /// <see cref="PreviewId"/>.</summary>
     public static async Task<TeamApply> RunAsync(
         AdminClient admin,
         TeamFile file,
         Pruning pruning,
-        Func<IReadOnlyList<TeamChange>, bool> accepts,
+        Func<string, bool> accepts,
         CancellationToken cancellationToken)
     {
         var plan = await PlanAsync(admin, file, pruning, cancellationToken).ConfigureAwait(false);
@@ -69,7 +66,7 @@ public sealed record TeamApply(
             plan.Problems.Add("changing ACLs takes Alter on the cluster, which your ACLs do not allow");
         }
 
-        if (!accepts(changes) || plan.Problems.Count > 0 || changes.Count == 0)
+        if (!accepts(plan.Preview) || plan.Problems.Count > 0 || changes.Count == 0)
         {
             return new(changes, plan.Kept, plan.Left, plan.Warnings, plan.Notices, plan.Problems, Executed: false);
         }

@@ -12,7 +12,11 @@ namespace FastLog.Operations.Teams;
 /// <param name="ReplicationFactor">Null leaves it to the cluster.</param>
 /// <param name="Configs">Its own configs.</param>
 internal sealed record TeamTopic(
-    string Name, int? Partitions, int? ReplicationFactor, IReadOnlyDictionary<string, string> Configs);
+    string Name, int? Partitions, int? ReplicationFactor, IReadOnlyDictionary<string, string> Configs)
+{
+    /// <summary>Its id in the cluster. A file has none.</summary>
+    public Guid Id { get; init; }
+}
 
 /// <summary>Topics, configs, ACLs and quotas: those that a file asks for, or those that a cluster has.</summary>
 public sealed record TeamFile

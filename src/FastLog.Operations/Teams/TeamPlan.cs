@@ -20,6 +20,7 @@ internal sealed class TeamPlan
     private readonly Pruning _pruning;
     private readonly IReadOnlyDictionary<string, ConfigValueType> _types;
     private readonly IReadOnlyList<MirrorHold> _mirrors;
+    private readonly Dictionary<string, Guid> _topicIds;
 
     public TeamPlan(TeamFile wanted, TeamFile present, Pruning pruning)
     {
@@ -30,7 +31,15 @@ internal sealed class TeamPlan
 
         // ACLs come last, because they may take away the rights that the other steps need.
         PlanAcls(present.Acls);
+        _topicIds = present.Topics.ToDictionary(topic => topic.Name, topic => topic.Id);
     }
+
+    /// <summary>The <see cref="PreviewId"/> of the changes, and of the very topics that get them.</summary>
+    public string Preview => PreviewId.Of(Steps.SelectMany(step => step.Changes).Select(one => (object?[])
+    [
+        one.Action, one.Kind, one.Name, one.Setting, one.Before, one.After,
+        one.Kind == "topic" ? _topicIds.GetValueOrDefault(one.Name) : null,
+    ]));
 
     public List<TeamStep> Steps { get; } = [];
 

@@ -46,7 +46,10 @@ internal sealed class TeamSurvey(AdminClient admin, CancellationToken cancellati
             wantsConfigs(topic.Name)
                 ? await ReadConfigsAsync(ConfigResourceType.Topic, topic.Name, ConfigSource.DynamicTopic)
                     .ConfigureAwait(false)
-                : []);
+                : [])
+        {
+            Id = topic.Id,
+        };
     }
 
     public Task<Dictionary<string, string>> ReadBrokerConfigsAsync() =>

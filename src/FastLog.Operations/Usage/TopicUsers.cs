@@ -62,7 +62,9 @@ public static class TopicUsers
                 new TopicUse($"clients of broker {one.BrokerId} are not known: {one.Reason}")),
         ];
 
-        static string Who(UsageRow row) => $"{row.ClientId} ({row.User} at {row.Host})";
+        // A mirror writes from within the broker, and has no address.
+        static string Who(UsageRow row) =>
+            row.Host is null or "" ? "the broker itself" : $"{row.ClientId} ({row.User} at {row.Host})";
 
         static TopicUse[] When(string what, long? unixMs) => unixMs is null ? [] : [new($"{what} at", unixMs)];
     }

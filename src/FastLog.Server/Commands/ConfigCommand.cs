@@ -1,6 +1,8 @@
 using System.CommandLine;
 using FastLog.Client;
 using FastLog.Operations;
+using FastLog.Operations.Teams;
+using FastLog.Server.Commands.Output;
 
 namespace FastLog.Server.Commands;
 
@@ -83,6 +85,8 @@ internal static class ConfigCommand
                 .ConfigureAwait(false);
             await admin.IncrementalAlterConfigsAsync(type, name, changes, isDryRun, cancellationToken).ConfigureAwait(false);
             ConfigOutput.Changed(type, name, changes, isDryRun, notSet: notSet);
+            Notices.Tell(await MirroredConfigs.FindUndoneAsync(admin, type, name, changes, cancellationToken)
+                .ConfigureAwait(false));
         });
         return command;
     }

@@ -17,6 +17,7 @@ public sealed class PreviewTests(TwoConsoles nodes) : IClassFixture<TwoConsoles>
     [Theory]
     [InlineData("apply", "records arrive", "offsets 0-5, committed 1, on 1, retention.ms=-1")]
     [InlineData("apply", "a config is set", Refused)]
+    [InlineData("apply", "the topic is replaced", Refused)]
     [InlineData("reset to latest", "records arrive", "offsets 0-5, committed 3, on 1")]
     [InlineData("reset to latest", "the group commits", Refused)]
     [InlineData("reset to latest", "the topic is replaced", Refused)]
@@ -86,6 +87,49 @@ public sealed class PreviewTests(TwoConsoles nodes) : IClassFixture<TwoConsoles>
         Assert.DoesNotContain(await Admin.DescribeBrokersAsync(), broker => broker.IsCordoned);
     }
 
+    [Theory]
+    [InlineData("the partition moves")]
+    [InlineData("the topic is replaced")]
+    public async Task The_way_back_leaves_what_others_have_done_since(string change)
+    {
+        await nodes.RestoreDefaultsAsync();
+        await CreateAsync(timestampMs: 1_000);
+        await PlaceAsync([2]);
+        var plan = await PlanMoveAsync(to: 1);
+        await nodes.First.SendAsync("POST reassignments", $"{{'partitions':{plan["partitions"]}}}");
+        await Wait.UntilAsync(async () => !(bool)(await nodes.First.GetAsync("reassignments"))["last"]!["running"]!);
+        Assert.Single(await PlanBackAsync());
+
+        await ChangeAsync(change);
+
+        await Wait.UntilAsync(async () => await PlanBackAsync() is []);
+
+        async Task<JsonArray> PlanBackAsync() =>
+            (await nodes.First.GetAsync("reassignments/plan?plan=undo"))["partitions"]!.AsArray();
+    }
+
+    [Fact]
+    public async Task The_preview_of_a_move_does_not_confirm_other_replicas()
+    {
+        await nodes.RestoreDefaultsAsync();
+        await CreateAsync(timestampMs: 1_000);
+        var shown = await PlanMoveAsync();
+        shown["partitions"]![0]!["newReplicas"] = new JsonArray(2, 1);
+
+        var (status, _) = await nodes.First.SendAsync(
+            $"POST reassignments?preview={shown["preview"]}", $"{{'partitions':{shown["partitions"]}}}");
+
+        Assert.Equal(409, status);
+    }
+
+    private async Task PlaceAsync(IReadOnlyList<int> replicas)
+    {
+        await Admin.AlterPartitionReassignmentsAsync(
+            new Dictionary<TopicAndPartition, IReadOnlyList<int>?> { [new(_topic, 0)] = replicas });
+        await Wait.UntilAsync(() =>
+            nodes.First.Broker.Image.FindTopic(_topic)!.FindPartition(0)!.Replicas.SequenceEqual(replicas));
+    }
+
     private async Task<(string Request, string? Body)> PreviewAsync(string kind)
     {
         var (first, path) = (nodes.First, $"topics/{_topic}");
@@ -125,8 +169,8 @@ public sealed class PreviewTests(TwoConsoles nodes) : IClassFixture<TwoConsoles>
         }
     }
 
-    private Task<JsonNode> PlanMoveAsync() =>
-        nodes.First.GetAsync($"reassignments/plan?plan=partition&topic={_topic}&partition=0&replicas=2");
+    private Task<JsonNode> PlanMoveAsync(int to = 2) =>
+        nodes.First.GetAsync($"reassignments/plan?plan=partition&topic={_topic}&partition=0&replicas={to}");
 
     private async Task ChangeAsync(string change)
     {

@@ -39,7 +39,8 @@ public sealed class SessionLimitsTests : IClassFixture<MockProvider>, IAsyncDisp
         await using var old = new Session("a", new() { BootstrapServers = $"{silent.LocalEndpoint}" });
         await using var newer = new Session("b", old.Options) { UsedAt = 1 };
 
-        var moving = old.Move.BeginAsync(new([new("t", 0, [1], [2], null)]), stop.Token);
+        var moving = old.Move.BeginAsync(
+            new([new("t", 0, [1], [2], null)]), new Dictionary<string, Guid>(), stop.Token);
 
         Assert.Same(old, new[] { newer, old }.MaxBy(session => session.Rank));
         await stop.CancelAsync();
@@ -52,7 +53,7 @@ public sealed class SessionLimitsTests : IClassFixture<MockProvider>, IAsyncDisp
     {
         var first = (await LogInAsync("mover"))[0];
         var move = _sessions.Find(first)!.Move;
-        await move.BeginAsync(new([new("t", 0, [1], [2], "it cannot move")]), default);
+        await move.BeginAsync(new([new("t", 0, [1], [2], "it cannot move")]), new Dictionary<string, Guid>(), default);
         await Wait.UntilAsync(() => move.Last is { Running: false });
         await _sessions.EndAsync(first, "the user has logged out");
 

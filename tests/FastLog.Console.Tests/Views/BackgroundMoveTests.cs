@@ -39,7 +39,9 @@ public sealed class BackgroundMoveTests
         var move = new BackgroundMove(options, "bob", lastMoves);
 
         await Assert.ThrowsAsync<KafkaException>(() => move.BeginAsync(
-            new([new("t", 0, [1], [2], null)], ThrottleBytesPerSecond: 1_000, Drains: 1), Wait.Timeout()));
+            new([new("t", 0, [1], [2], null)], ThrottleBytesPerSecond: 1_000, Drains: 1),
+            new Dictionary<string, Guid>(),
+            Wait.Timeout()));
 
         Assert.Same(before, move.Last);
     }

@@ -1,3 +1,5 @@
+using FastLog.Client;
+using FastLog.Operations;
 using FastLog.Operations.Teams;
 
 namespace FastLog.Server.Tests.Mirrors;
@@ -40,6 +42,30 @@ public sealed class MirroredApplyTests : TwoSites
 
         await Here.FailOverAsync("t");
         Assert.True(await ApplyAsync(Revoking, new(Acls: true)) is { Executed: true, Problems: [] });
+    }
+
+    [Fact]
+    public async Task A_failover_withdraws_the_preview_of_a_deletion_and_frees_the_configs()
+    {
+        await StartMirroringAsync();
+        var shown = await PlanDeletionAsync();
+        Assert.Equal("m", shown.Mirror);
+        Assert.StartsWith("mirror m would undo retention.ms=5", Assert.Single(await FindUndoneAsync()));
+
+        await Here.FailOverAsync("t");
+
+        Assert.NotEqual(shown.Preview, (await PlanDeletionAsync()).Preview);
+        Assert.Empty(await FindUndoneAsync());
+
+        Task<TopicDeletion> PlanDeletionAsync() =>
+            TopicDeletion.PlanAsync(Here.Admin, "t", purges: false, Wait.Timeout());
+
+        Task<IReadOnlyList<string>> FindUndoneAsync() => MirroredConfigs.FindUndoneAsync(
+            Here.Admin,
+            ConfigResourceType.Topic,
+            "t",
+            [new("retention.ms", ConfigChangeKind.Set, "5"), new("flush.ms", ConfigChangeKind.Set, "5")],
+            Wait.Timeout());
     }
 
     private Task<TeamApply> ApplyAsync(string text, Pruning pruning) =>

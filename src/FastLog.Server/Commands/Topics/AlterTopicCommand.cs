@@ -1,6 +1,7 @@
 using System.CommandLine;
 using FastLog.Client;
 using FastLog.Operations;
+using FastLog.Operations.Teams;
 using FastLog.Server.Commands.Output;
 
 namespace FastLog.Server.Commands;
@@ -47,7 +48,6 @@ internal static class AlterTopicCommand
             }
 
             await using var admin = ClientCommand.Connect(parsed);
-            var mirrors = await TopicMirrors.ReadNamesAsync(admin, cancellationToken).ConfigureAwait(false);
             return await SeveralNames.ForEachAsync(parsed, names, AlterAsync, cancellationToken).ConfigureAwait(false);
 
             async Task AlterAsync(string topic)
@@ -63,15 +63,9 @@ internal static class AlterTopicCommand
                 }
 
                 ConfigOutput.Changed(ConfigResourceType.Topic, topic, changes, isDryRun, notSet: notSet);
-                if (changes.Length > 0 && mirrors.TryGetValue(topic, out var mirror))
-                {
-                    Notices.Tell(
-                    [
-                        $"topic {topic} is mirrored, and mirror {mirror} resets its configs to the source cluster's "
-                        + $"values: to keep a different value, run 'fastlog mirror update {mirror} --config KEY=VALUE'",
-                    ]);
-                }
-
+                Notices.Tell(await MirroredConfigs
+                    .FindUndoneAsync(admin, ConfigResourceType.Topic, topic, changes, cancellationToken)
+                    .ConfigureAwait(false));
                 if (count is not null)
                 {
                     Console.WriteLine($"topic {topic} {(isDryRun ? "could have" : "has")} {count} partitions");

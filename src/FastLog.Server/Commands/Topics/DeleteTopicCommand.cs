@@ -82,7 +82,7 @@ internal static class DeleteTopicCommand
             && Confirmation.StillHolds(
                 plan.Preview,
                 (await TopicDeletion.PlanAsync(admin, name, purges, cancellationToken).ConfigureAwait(false)).Preview,
-                $"topic {name} was not deleted: it was created again, or its time for a restore has changed");
+                $"topic {name} was not deleted: it was created again, or its mirror or time for a restore has changed");
         return isConfirmed ? plan.TopicId : null;
     }
 

@@ -16,7 +16,12 @@ type DeletedTopic = {
   problem: string | null;
 };
 
-type Deletion = { use: { text: string; atMs: number | null }[]; keptMs: number | null; preview: string };
+type Deletion = {
+  use: { text: string; atMs: number | null }[];
+  keptMs: number | null;
+  mirror: string | null;
+  preview: string;
+};
 
 const Kept = ({ keptMs }: Deletion) =>
   keptMs === 0 ? (
@@ -30,7 +35,7 @@ const Kept = ({ keptMs }: Deletion) =>
     <p>Clients lose it at once. You can restore it for {duration(keptMs)}, unless the disks need its space earlier.</p>
   );
 
-export function DeleteTopic({ name, path, mirror }: { name: string; path: string; mirror?: string }) {
+export function DeleteTopic({ name, path }: { name: string; path: string }) {
   async function run(_: Deletion, confirm: Confirm) {
     await confirm("DELETE", path);
     go("topics");
@@ -53,7 +58,7 @@ export function DeleteTopic({ name, path, mirror }: { name: string; path: string
             {!deletion.use.length && <li>No recent use was found.</li>}
           </ul>
           <Kept {...deletion} />
-          {mirror && <p>Mirror {mirror} copies it again, unless you exclude it there first.</p>}
+          {deletion.mirror && <p>Mirror {deletion.mirror} copies it again, unless you exclude it there first.</p>}
         </>
       )}
     </PreviewedAction>

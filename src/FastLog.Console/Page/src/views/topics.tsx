@@ -241,7 +241,7 @@ export function Topic({ id }: { id: string }) {
         }
       >
         <a href={link("history", { type: "topic", resource: id })}>Its history</a>
-        {topic && !topic.internal && <DeleteTopic name={id} path={path} mirror={topic.mirror?.name} />}
+        {topic && !topic.internal && <DeleteTopic name={id} path={path} />}
         {topic && !topic.internal && !topic.mirror && (
           <>
             <EmptyTopic id={id} path={`${path}/emptying`} />
