@@ -27,7 +27,7 @@ test("a cancelled drain says who cancelled it, and that its broker is still cord
   await user.act("Uncordon");
   await expect.poll(isCordoned).toBe(false);
   // The way back does not undo what somebody else has done since.
-  await finish(first.client("cluster", "reassign", "--topic", "archive", "--replicas", "1", "--execute"));
+  await finish(first.client("cluster", "reassign", "--topic", "archive", "--replicas", "1,2", "--execute"));
   expect((await first.api("GET", "reassignments/plan?plan=undo")).partitions).toEqual([]);
   await first.api("DELETE", "topics/archive");
 });
@@ -35,9 +35,11 @@ test("a cancelled drain says who cancelled it, and that its broker is still cord
 test("a drain that fails after it has cordoned says so, and has a way back", async ({ page, user }) => {
   await finish(first.client("topic", "create", "stuck", "--replica-assignment", "3"));
   await page.goto(`${first.url}#/reassignments?plan=drain&broker=3`);
-  // The brokers refuse a throttle for this replica, which is the step after the cordon.
+  // The brokers refuse a throttle for this replica, which is the step after the cordon. The request loses its
+  // preview, which would not hold for another replica.
   await page.route("**/api/v1/reassignments*", (route) =>
     route.continue({
+      url: route.request().url().split("?")[0],
       postData: route
         .request()
         .postData()
