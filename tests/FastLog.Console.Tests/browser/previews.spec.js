@@ -31,7 +31,7 @@ test.describe("one broker", () => {
     await user.click("Make 1 change");
     for (const name of ["a", "b"]) await broker.api("PATCH", `configs/topic?name=${name}`, { "retention.ms": "-1" });
     await user.submit();
-    await user.sees("other changes than those of the preview. Nothing was changed.");
+    await user.sees("other changes than those of the preview, or a topic was created again. Nothing was changed.");
     await expect(user.dialog).toHaveCount(0);
     await expect(user.rows("changes")).toHaveText([/^add.*segment/, /^remove.*retention/, /^remove.*retention/]);
     expect(await configsOf("a")).toEqual(["retention.ms=-1"]);

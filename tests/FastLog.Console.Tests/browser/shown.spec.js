@@ -177,8 +177,10 @@ sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule require
 
   test("without a majority, events are shown and the rest says that it needs a controller", async ({ page, user }) => {
     const [first, ...others] = await startCluster();
-    await first.api("PUT", "cordons", { broker: 3, cordoned: true });
-    await expect.poll(async () => (await first.api("GET", "events?search=cordoned")).total).toBe(1);
+    // Events reach a broker with the answers to its heartbeats, and it serves only after such an answer. So it knows
+    // of its own registration, whereas a later event could be lost with the controller.
+    const running = async () => (await first.api("GET", "cluster")).brokers.filter((broker) => !broker.fenced);
+    await expect.poll(running).toHaveLength(3);
     others.forEach(({ child }) => child.kill("SIGKILL"));
     await expect.poll(async () => (await first.api("GET", "cluster/freshness")).cause).toContain("no majority");
 
@@ -187,7 +189,7 @@ sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule require
     await expect(page.getByRole("alert")).toContainText(why);
     await expect(page.getByRole("alert")).not.toContainText("cannot be reached");
     await user.click("Events");
-    await expect(user.rows("events").filter({ hasText: "3 cordoned" })).toHaveCount(1);
+    await expect(user.rows("events").filter({ hasText: "Broker 1 registered" }).first()).toBeVisible();
     await user.sees("new events come only from node 1");
     await expect(first.api("GET", "export")).rejects.toThrow(why);
     // A change that has waited for the controller in vain would say that it may still take effect.
