@@ -172,7 +172,6 @@ internal static class TopicApi
             throw ApiException.PreviewChanged($"Since the preview, somebody else has deleted {topic}.");
         }
 
-
         return TypedResults.NoContent();
     }
 

@@ -22,10 +22,12 @@ internal sealed class BackgroundMove(ClientOptions options, string user, LastMov
         MoveRequest request, IReadOnlyDictionary<string, Guid> topicIds, CancellationToken stopping)
     {
         var plan = new Reassignment(false, request.Partitions);
+        var ownIds = plan.Partitions.DistinctBy(move => move.Topic)
+            .ToDictionary(move => move.Topic, move => topicIds.GetValueOrDefault(move.Topic));
         var before = lastMoves.Change(user, last => last is { Running: true }
             ? throw new ApiException(
                 StatusCodes.Status409Conflict, "Partitions are still moving. Wait for them, or cancel the moves.")
-            : new(true, plan) { TopicIds = topicIds });
+            : new(true, plan) { TopicIds = ownIds });
         _isRunning = true;
         var admin = new AdminClient(options);
         var run = new MoveRun(admin, request.ThrottleBytesPerSecond);

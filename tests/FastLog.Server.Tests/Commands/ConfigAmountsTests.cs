@@ -105,7 +105,6 @@ public sealed class ConfigAmountsTests(CommandBroker broker) : IClassFixture<Com
 
         var (exitCode, _, said) = await broker.Shell.RunAsync($"fastlog topic {verb} {topic} --config {words}");
 
-
         Assert.NotEqual(0, exitCode);
         Assert.Contains($"write {words.Replace(" ", "")}", said, StringComparison.Ordinal);
         Assert.Equal(
